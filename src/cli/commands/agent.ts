@@ -23,7 +23,7 @@ export function registerAgent(program: Command): void {
     'after',
     `
 On SIGTERM or Ctrl-C, the agent leaves the mesh and exits. Each setting also has
-an environment variable, shown in brackets, and a key in the configuration file.
+a key in the configuration file, and an environment variable, shown in brackets.
 
 Examples:
   muster agent --node-id eu
@@ -52,11 +52,14 @@ function addSettings(command: Command, settings: readonly Setting[]): void {
     `${CONFIG_FILE.summary} [${CONFIG_FILE.variable}]`,
   );
   for (const setting of settings) {
-    const { flag, kind, placeholder = kind.placeholder ?? 'name', summary, advice, variable } = setting;
+    const { flag, kind, placeholder = kind.placeholder ?? 'name', summary, advice, variable, key } = setting;
     // A boolean flag alone means true.
     const value = kind.shape === 'boolean' ? `[${placeholder}]` : `<${placeholder}>`;
     const sentences = advice === undefined ? summary : `${summary} ${advice}`;
-    const option = plainOption(`${flag} ${value}`, `${sentences} Default: ${describeDefault(setting)}. [${variable}]`);
+    const option = plainOption(
+      `${flag} ${value}`,
+      `${sentences} Default: ${describeDefault(setting)}. Key: ${key}. [${variable}]`,
+    );
     command.addOption(isRepeatable(setting) ? option.argParser<string[]>(collect) : option);
   }
 }

@@ -131,10 +131,11 @@ Those that are down or cut off get them when they return. --dry-run exits with 3
 if it can foresee that.
 
 Examples:
-  muster renew
-  muster renew store-17 --days 90
-  muster renew --selector env=prod --dry-run
-  printenv CA_KEY | muster renew --dir acme --ca-key - --yes`,
+  muster renew --http http://127.0.0.1:7980
+  muster renew store-17 --days 90 --http http://127.0.0.1:7980
+  muster renew --selector env=prod --dry-run --http http://127.0.0.1:7980
+  printenv CA_KEY | muster renew --dir acme --ca-key - --yes \\
+    --http http://127.0.0.1:7980`,
     )
     .action(lazily(async () => (await import('../renew/renew.ts')).runRenew));
 }

@@ -70,6 +70,8 @@ export function registerLabel(program: Command): void {
     .addHelpText(
       'after',
       `
+A sidecar refuses changes. Edit the labels in its overrides.yaml instead.
+
 Examples:
   muster label list
   muster label set env=prod

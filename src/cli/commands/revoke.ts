@@ -21,9 +21,9 @@ ${PUBLISHING_HELP}
 ${WHICH_REMOVAL_HELP}
 
 Examples:
-  muster revoke store-17
+  muster revoke store-17 --http http://127.0.0.1:7980
   muster invite store-17 --output acme/store-17.yaml
-  muster revoke store-17 --undo`,
+  muster revoke store-17 --undo --http http://127.0.0.1:7980`,
     )
     .action(lazily(async () => (await import('../policy/revoke.ts')).runRevoke));
 
@@ -55,8 +55,8 @@ ${PUBLISHING_HELP}
 ${WHICH_REMOVAL_HELP}
 
 Examples:
-  muster remove store-17
-  helm uninstall muster --namespace muster && muster remove ci-3 --yes`,
+  muster remove store-17 --http http://127.0.0.1:7980
+  muster remove ci-3 --yes --http http://127.0.0.1:7980`,
     )
     .action(lazily(async () => (await import('../policy/revoke.ts')).runRemove));
 }

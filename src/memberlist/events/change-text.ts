@@ -123,7 +123,7 @@ export function describeChange(change: ReportedChange, headline?: Headline): Cha
   const { id, kind, address, orphaned, lastError } = change;
   const known = headline ?? (Object.hasOwn(DESCRIPTIONS, kind) ? DESCRIPTIONS[kind as JournalKind] : undefined);
   const origin = kind === 'joined' && address !== undefined && !isOutboundAddress(address) ? ` from ${address}` : '';
-  const length = change.seconds === undefined ? '' : ` for ${lengthText(change.seconds * 1_000)}, until now`;
+  const length = change.seconds === undefined ? '' : ` for ${lengthText(change.seconds * 1_000)}`;
   const isPlanned = headline === undefined && change.outage !== undefined && change.outage !== 'failure';
   const text = visible(`${known?.text ?? kind}${origin}${isPlanned ? ' on purpose' : ''}${length}`);
   const error = orphaned === true ? 'its relays are down' : lastError;

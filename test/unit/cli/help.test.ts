@@ -77,7 +77,7 @@ it('the help of muster agent has each flag once under a topic, with those of the
 
 it('the help of all commands uses the terms of the manual, except in released names', () => {
   const text = manualPage(modelOf(buildProgram()), '1.2.3', []).replaceAll('\\-', '-');
-  const prose = text.replaceAll(/--[a-z-]+|Node\.js|spiffe:\S+/g, '');
+  const prose = text.replaceAll(/--[a-z-]+|Node\.js|spiffe:\S+|Key: \S+/g, '');
   expect(prose).toContain('Run the sign-in server');
   expect(prose.match(/\b(?:node|peer|fleet|replica|sibling|directive|auth\s+server)s?\b.*/gi)).toBeNull();
 });

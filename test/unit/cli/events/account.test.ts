@@ -26,7 +26,7 @@ test.each([
 test('a pipe shows a recovery at its time', () => {
   const end = new Date(NOON - 3_000).toISOString();
   const event = changed({ id: 'us', kind: 'outageEnded', outage: 'failure', cause: CAUSE, seconds: 8, end });
-  expect(eventLine(event, false, (at) => at.toISOString())).toBe(`${end} us was out for 8s, until now (${CAUSE})`);
+  expect(eventLine(event, false, (at) => at.toISOString())).toBe(`${end} us was out for 8s (${CAUSE})`);
 });
 
 test('muster members --watch --explain says when a member that was out of contact has failed', () => {

@@ -41,21 +41,17 @@ describe('people get a line for each category, and one when the trouble ends:', 
     [
       'a stop',
       [event('left'), began('stopped', 'shut down'), event('returned'), ended('stopped', 'shut down')],
-      ['us has stopped', 'us was stopped for 45s, until now (shut down)'],
+      ['us has stopped', 'us was stopped for 45s (shut down)'],
     ],
     [
       'a crash',
       [SUSPECTED, DIED, began('failure', 'no response'), event('returned'), ended('failure', 'no response')],
-      [
-        'us is suspected (connection refused)',
-        'us has failed (no response)',
-        'us was out for 45s, until now (no response)',
-      ],
+      ['us is suspected (connection refused)', 'us has failed (no response)', 'us was out for 45s (no response)'],
     ],
     [
       'a maintenance',
       [CLOSED, began('maintenance', 'new disks'), OPENED, ended('maintenance', 'new disks')],
-      ['us is in maintenance (new disks)', 'us was in maintenance for 45s, until now (new disks)'],
+      ['us is in maintenance (new disks)', 'us was in maintenance for 45s (new disks)'],
     ],
     [
       'a maintenance with all pods stopped',
@@ -111,11 +107,7 @@ describe('people get a line for each category, and one when the trouble ends:', 
     [
       'a failed server',
       [...FAILING, changed(service('NOT_READY', 'READY')), ended('failure', '503')],
-      [
-        'us is unusable (its URL failed)',
-        'us is degraded (its server returned 503)',
-        'us was out for 45s, until now (503)',
-      ],
+      ['us is unusable (its URL failed)', 'us is degraded (its server returned 503)', 'us was out for 45s (503)'],
     ],
     [
       'a crash at an agent that reports no outages',
@@ -167,7 +159,7 @@ describe('people get a line for each category, and one when the trouble ends:', 
     const [end, time] = [new Date(2026, 10, 21, 9, 30, 8), new Date(2026, 10, 21, 9, 30, 11)];
     const fields = { level: 'info', code: 'OUTAGE_ENDED', member: 'us', outage: 'failure', cause: '503', seconds: 8 };
     expect(prettyLine(JSON.stringify({ ...fields, time, end }), false, agentWording('http', true))).toBe(
-      '09:30:08 INFO  us was out for 8s, until now (503)  OUTAGE_ENDED\n',
+      '09:30:08 INFO  us was out for 8s (503)  OUTAGE_ENDED\n',
     );
   });
 
