@@ -12,6 +12,8 @@ function cells(table: string, what: string): readonly string[] {
   return line(table, what).split(/ {3,}/);
 }
 
+const titles = (text: string) => text.match(/^[A-Z]{4}.*/gm)?.map((each) => each.split(/ {3,}/).join());
+
 describe('the table of a run', () => {
   const table = renderTable([exampleRun()]);
 
@@ -84,7 +86,6 @@ describe('the table of a run', () => {
   });
 
   it('has no count below the median, and no empty column', () => {
-    const titles = (text: string) => text.match(/^[A-Z]{4}.*/gm)?.map((each) => each.split(/ {3,}/).join());
     expect(titles(table)).toEqual(['TIME,MEDIAN,P99,MAX,IN CYCLES,WORST', 'COUNT,VALUE,WORST']);
     expect(titles(renderTable([exampleRun({ detections: [], updates: [] })]))?.[0]).toBe('TIME,VALUE,IN CYCLES,WORST');
   });
