@@ -124,8 +124,9 @@ export function describeChange(change: ReportedChange, headline?: Headline): Cha
   const known = headline ?? (Object.hasOwn(DESCRIPTIONS, kind) ? DESCRIPTIONS[kind as JournalKind] : undefined);
   const origin = kind === 'joined' && address !== undefined && !isOutboundAddress(address) ? ` from ${address}` : '';
   const length = change.seconds === undefined ? '' : ` for ${lengthText(change.seconds * 1_000)}`;
+  const stays = change.next === undefined ? '' : ', and stays out for another reason';
   const isPlanned = headline === undefined && change.outage !== undefined && change.outage !== 'failure';
-  const text = visible(`${known?.text ?? kind}${origin}${isPlanned ? ' on purpose' : ''}${length}`);
+  const text = visible(`${known?.text ?? kind}${origin}${isPlanned ? ' on purpose' : ''}${length}${stays}`);
   const error = orphaned === true ? 'its relays are down' : lastError;
   const omitted = change.suppressed ? `; ${change.suppressed} more before it were left out` : '';
   const isMereChange = kind === 'changed' && headline === undefined;

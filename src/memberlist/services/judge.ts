@@ -4,13 +4,10 @@ import { hasCheckedService, isListedAsWorking, lastResortUrl } from '../verdict/
 import type { SourceMember } from '../verdict/source-member.ts';
 import { contactCause, lostCause, type Observations, serviceCause, UNCONFIRMED } from './causes.ts';
 import { isKept } from './contact.ts';
-import type { Evidence, Row } from './row.ts';
+import { blameAfter, isUnjudged } from './losses.ts';
+import type { Evidence, Place, Row } from './row.ts';
 import type { Prober } from './urls/prober.ts';
-import { blameAfter, isUnjudged, type Viewpoint } from './viewpoint.ts';
-
-/** The places in `/services`, the best first. A server that has just failed may be back sooner than a lost site. */
-export const PLACES = ['preferred', 'heldBack', 'lastResort', 'failed', 'lost', 'out'] as const;
-export type Place = (typeof PLACES)[number];
+import type { Viewpoint } from './viewpoint.ts';
 
 /** Returns the place of a member, which has its marks, and why it is out. The first line that applies decides. */
 export function placeOf(member: SourceMember, seen: Observations = {}): { place: Place; outage?: Condition } {
@@ -54,14 +51,15 @@ function unobserved(cause: string): Condition {
 }
 
 /** Corrects a condition at the start and at the end of a failure. */
-function atEdges(condition: Condition | undefined, row: Row, isUntested: boolean): Condition | undefined {
+function atEdges(condition: Condition | undefined, { row, isListed, target }: Evidence): Condition | undefined {
   const { condition: before, hasStarted, record } = row;
   // A failure has not ended on the member's own word, because its ingress may lag.
-  if (condition === undefined) return isUntested && before?.kind === 'failure' ? before : undefined;
+  if (condition === undefined)
+    return target?.health.isUntested === true && before?.kind === 'failure' ? before : undefined;
   if (condition.kind === 'failure' && hasStarted !== true && hasCheckedService(record))
     return unobserved('this agent had not seen its server work yet');
   // A stop lasts until the restarted agent has the first result of its check.
-  return before?.kind === 'stopped' && (condition.vagueness ?? 0) > 0 ? before : condition;
+  return before?.kind === 'stopped' && (condition.vagueness ?? 0) > 0 && !isListed ? before : condition;
 }
 
 /** Returns a row with its new place, condition and marks. */
@@ -76,13 +74,12 @@ export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, 
   const { reachesNothing } = viewpoint;
   const seen = { warning: row.warning, fault: health?.fault?.reply, isHeld: health?.isHeld(now), reachesNothing };
   const { place, outage } = placeOf({ ...member, ...ofList }, seen);
-  const isUntested = target?.health.isUntested === true;
-  const condition = atEdges(conditionOf(outage, { ...evidence, row }, viewpoint), row, isUntested);
+  const condition = atEdges(conditionOf(outage, { ...evidence, row }, viewpoint), { ...evidence, row });
   const cause = causeAfter(row.cause, condition);
   const marks = {
     ...ofList,
     ...(isUnjudged(evidence, row.blame) && { isUnjudged: true }),
-    ...(condition?.kind === 'failure' && !isUntested && { cause }),
+    ...(condition?.kind === 'failure' && target?.health.isUntested !== true && { cause }),
   };
   return { ...row, place, condition, cause, marks: Object.keys(marks).length > 0 ? marks : undefined };
 }

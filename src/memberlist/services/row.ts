@@ -4,12 +4,21 @@ import type { Condition } from '../outages/timeline.ts';
 import { lastUsableUrl, usableUrl } from '../verdict/service.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
 import { type Contact, isKept, isUnreachable } from './contact.ts';
-import type { Place } from './judge.ts';
 import { type Presence, withPresence } from './presence.ts';
 import type { Doubt } from './urls/findings.ts';
 import type { Prober } from './urls/prober.ts';
 import type { Target, UrlOwner } from './urls/target.ts';
-import type { Blame, Viewpoint } from './viewpoint.ts';
+import type { Viewpoint } from './viewpoint.ts';
+
+/** The places in `/services`, the best first. A server that has just failed may be back sooner than a lost site. */
+export const PLACES = ['preferred', 'heldBack', 'lastResort', 'failed', 'lost', 'out'] as const;
+export type Place = (typeof PLACES)[number];
+
+/**
+ * Whether a member's failure may be that of this agent's uplink. A member is `unproven` if its URL has failed while
+ * several were lost. That lasts until the failure ends or is proven, because the members return one after the other.
+ */
+export type Blame = 'member' | 'uplink' | 'unproven';
 
 export interface Row {
   readonly record: SourceMember;

@@ -6,10 +6,11 @@ import type { NodeId, Now } from '../../base/brands.ts';
 import { contactAfter } from './contact.ts';
 import type { Effect, Input, ReaderConfig } from './contract.ts';
 import { judge } from './judge.ts';
+import { withLosses } from './losses.ts';
 import { presenceAfter, trustedAt, withPresence } from './presence.ts';
 import { evidenceOf, isAtRest, ownerOf, type Row, withRecord } from './row.ts';
 import { Prober } from './urls/prober.ts';
-import { FIRST_VIEWPOINT, summaryOf, type Viewpoint, viewpointAfter, withLosses } from './viewpoint.ts';
+import { FIRST_VIEWPOINT, summaryOf, type Viewpoint, viewpointAfter } from './viewpoint.ts';
 
 export interface ReaderState {
   readonly config: ReaderConfig;
@@ -53,15 +54,12 @@ function take(state: ReaderState, input: Exclude<Input, { kind: 'read' }>, now: 
   const { rows, prober, past, viewpoint } = state;
   switch (input.kind) {
     case 'node':
-      for (const [id, record] of input.records) {
-        if (record !== undefined) rows.set(id, withRecord(rows.get(id), record));
-        else {
-          prober.note(rows.get(id)?.owner, undefined, false, now);
-          prober.budget.forget(id);
-          rows.delete(id);
-        }
-      }
-      return input.records.keys();
+      return [...input.records].flatMap(([id, record]) => {
+        const before = rows.get(id);
+        if (record === undefined) rows.delete(id);
+        else rows.set(id, withRecord(before, record));
+        return record === undefined ? [id, ...prober.forget(id, before?.owner, now.monotonic)] : id;
+      });
     case 'reply': {
       const { ids, showsUplink } = prober.take(input.probe, input.reply, viewpoint.uplinkAt, now);
       if (showsUplink)

@@ -56,7 +56,8 @@ test('the command refuses an unknown name, asks about the last server, and leave
     code: 1,
     stderr: expect.stringContaining('did you mean eu?'),
   });
-  expect(await admin(...START)).toMatchObject({ code: 0 });
+  expect((await admin(...END)).stderr).toContain('knows of no maintenance that was started for eu');
+  expect(await admin(...START)).toMatchObject({ code: 0, stderr: '' });
   expect(await admin('maintenance', 'start', 'us', '--reason=x')).toMatchObject({
     code: 1,
     stderr: expect.stringMatching(/last usable server[^]*nothing was sent/),

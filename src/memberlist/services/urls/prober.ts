@@ -21,7 +21,7 @@ const MAX_OPEN = 8;
  */
 export class Prober {
   readonly memory = new WatchMemory();
-  readonly budget = new Budget();
+  readonly #budget = new Budget();
   readonly #round: Round;
   readonly #targets = new Map<string, Target>();
   /** The first entries of the latest lists, the most important first, without those that have failed. */
@@ -48,13 +48,18 @@ export class Prober {
     if (JSON.stringify(before) === JSON.stringify(owner)) return [];
     const { monotonic } = now;
     this.#hasNews = true;
-    if (before !== undefined && before.url !== owner?.url) this.#release(before, monotonic);
-    if (owner === undefined) return [];
+    const left = before?.url === owner?.url ? [] : this.#release(before, monotonic);
+    if (owner === undefined) return left;
     const target = this.of(owner.url) ?? this.#add(owner, monotonic);
     const ids = target.noticing(monotonic, () => target.noteOwner(owner, mayReturn, monotonic));
     if (before?.isListed === true && !target.owner.isListed) this.#unwatch(target);
     if (owner.isOutOnPurpose) this.#remember(target, now);
-    return ids;
+    return [...left, ...ids];
+  }
+
+  forget(id: NodeId, owner: UrlOwner | undefined, now: number): readonly NodeId[] {
+    this.#budget.forget(id);
+    return this.#release(owner, now);
   }
 
   /** Whether another member with a known URL has left the list or returned, or its question has begun or ended. */
@@ -140,7 +145,7 @@ export class Prober {
       target.take(probe, reply, neighboursOf(target, reply, this.#inOrder, since), uplinkAt, now);
     });
     this.#remember(target, time);
-    if (target.responds === false && !hadFault) this.budget.noteOutage(target.owner.id, true, now);
+    if (target.responds === false && !hadFault) this.#budget.noteOutage(target.owner.id, true, now);
     return { ids, showsUplink: !target.owner.isLocal && isFromSite(target.findingOf(reply), target.isHttps) };
   }
 
@@ -163,7 +168,7 @@ export class Prober {
   #turnsOf(target: Target, members: number): readonly Turn[] {
     const { id, isLocal } = target.owner;
     return turnsOf(target, this.#isWatched(target), isLocal ? 1 : members).map(({ at, costMs, completes }) => ({
-      at: completes ? at : Math.max(at, this.budget.affordableAt(id, costMs, this.#isFirstServed(target))),
+      at: completes ? at : Math.max(at, this.#budget.affordableAt(id, costMs, this.#isFirstServed(target))),
       costMs,
     }));
   }
@@ -174,9 +179,9 @@ export class Prober {
     // A single timeout counts only in the first probe for a while. One bad pod keeps asking, and over a lossy link one
     // of the many probes that follow would time out.
     const isNewQuestion = doubt === 'question' && !hasFault;
-    const isDecisive = isNewQuestion && this.budget.isCalm(id, now);
-    if (isNewQuestion) this.budget.noteOutage(id, false, now);
-    this.budget.spend(id, costMs, { hasDoubt: doubt !== 'none', hasFault }, now);
+    const isDecisive = isNewQuestion && this.#budget.isCalm(id, now);
+    if (isNewQuestion) this.#budget.noteOutage(id, false, now);
+    this.#budget.spend(id, costMs, { hasDoubt: doubt !== 'none', hasFault }, now);
     return target.start(timeoutMsOf(target), isDecisive, now);
   }
 
@@ -193,11 +198,13 @@ export class Prober {
     this.memory.remember(key, { usual: baseline.usual, fault }, hasLed, wall);
   }
 
-  #release({ id, url }: UrlOwner, now: number): void {
-    const target = this.of(url);
-    if (target?.release(id, now) !== true) return;
-    this.#targets.delete(url);
-    this.#unwatch(target);
+  #release(owner: UrlOwner | undefined, now: number): readonly NodeId[] {
+    const target = this.of(owner?.url);
+    if (owner === undefined || target === undefined) return [];
+    const others = target.release(owner.id, now);
+    if (others.length === 0 && this.#targets.delete(target.url)) this.#unwatch(target);
+    this.#hasNews = true;
+    return others;
   }
 
   #unwatch(target: Target): void {

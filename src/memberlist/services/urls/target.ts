@@ -146,11 +146,11 @@ export class Target {
     if (owner.isLocal && owner.isListed && this.lastProbe === undefined) this.hasten('news');
   }
 
-  /** Notes that a member no longer publishes the URL, and returns whether it was the last. */
-  release(id: NodeId, now: number): boolean {
+  /** Notes that a member no longer publishes the URL, and returns those that still do. */
+  release(id: NodeId, now: number): readonly NodeId[] {
     this.#owners.delete(id);
     this.#chooseOwner(now);
-    return this.#owners.size === 0;
+    return [...this.#owners.keys()];
   }
 
   lead(): void {

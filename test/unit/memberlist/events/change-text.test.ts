@@ -37,3 +37,8 @@ describe('a published failure', () => {
 test('the cause of an outage does not explain a return that publishes no failure', () => {
   expect(describeChange(eventOf('returned', 'UNKNOWN')).line).toBe('us is HEALTHY again: service is UNKNOWN');
 });
+
+test('the end of an outage does not read as a recovery if another one follows', () => {
+  const ended = { id: 'eu', kind: 'outageEnded', outage: 'failure', seconds: 8, next: 'maintenance', changes: [] };
+  expect(describeChange(ended).text).toBe('was out for 8s, and stays out for another reason');
+});

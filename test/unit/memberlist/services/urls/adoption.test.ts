@@ -132,3 +132,17 @@ describe('of two pods that differ', () => {
     },
   );
 });
+
+it('a fault that a restarted member returns to is a failure, and does not prolong its stop', () => {
+  const [rig, sibling] = [watched(), watched()];
+  for (const each of [rig, sibling]) each.run(20, { eu: 502 });
+  rig.publish('eu', {}, 'left');
+  rig.run(5);
+  rig.publish('eu', { service: undefined });
+  rig.list.memory.adopt({
+    urls: sibling.list.memory.toStore().urls.map(([key, known]) => [key, { ...known, changedAt: rig.wall + 1 }]),
+  });
+  expect(rig.history.outageOf('eu')?.kind).toBe('stopped');
+  rig.publish('eu');
+  expect(rig.history.outageOf('eu')).toMatchObject({ kind: 'failure', cause: 'its URL returned 502' });
+});
