@@ -275,6 +275,7 @@ function violation(rule: string, folder: string, imported: string): Planted {
 export const CROSSING: readonly Planted[] = [
   ...FOLDER_IMPORTS.map(([rule, from, to]) => violation(rule, from, `./${posix.relative(from, to)}/p-target.ts`)),
   violation('pod-is-pure', 'src/pod', 'node:os'),
+  violation('reader-is-pure', 'src/memberlist/services', 'node:util'),
   violation('client-is-pure', 'src/client', 'node:os'),
   violation('no-unlisted-package', 'src/cli', 'sonic-boom'),
   violation('no-unresolvable', 'src/cli', './absent.ts'),
