@@ -1,6 +1,6 @@
 // @module-tag long
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { allCases } from '../../../sim/pairs/cases.ts';
 import { EXCUSES } from '../../../sim/pairs/excuses.ts';
 import { violationsOf } from '../../../sim/pairs/judge.ts';
@@ -104,15 +104,7 @@ describe('pairs of events', () => {
       fault: 'an agent without contact blames every URL that fails',
       name: '3x2p:gossipCut@us/inside/uplink@us',
       rule: 'no false failure',
-      plant: () =>
-        replaced(
-          Prober.prototype,
-          'take',
-          (take) =>
-            function (this: Prober, probe, reply, _uplinkAt, now) {
-              return take.call(this, probe, reply, Number.POSITIVE_INFINITY, now);
-            },
-        ),
+      plant: () => vi.spyOn(Target.prototype, 'failsWithoutProof', 'get').mockReturnValue(false).mockRestore,
     },
     {
       fault: 'a 404 never counts',
