@@ -24,7 +24,11 @@ test.for(BUILDS)('gossip cut: a primary of %s leads while its URL responds', asy
 
   primary.ingress.status = 503;
   measured(`${build}: the order follows a 503`, await untilListed(standby.pods, FAILED_OVER));
+  // A new firewall says nothing about the server behind it.
   primary.ingress.status = 401;
+  await delay(WATCH_MS);
+  await untilListed(standby.pods, FAILED_OVER);
+  primary.ingress.status = 200;
   measured(`${build}: the order follows a recovery`, await untilListed(standby.pods, ONLY_CUT));
   expect([...primary.ingress.methods]).toEqual(['HEAD']);
 
