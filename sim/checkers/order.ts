@@ -121,9 +121,11 @@ export const order: CheckerFactory = (world) => {
         let ahead: string | undefined;
         for (const [id, url] of services) {
           const isOwn = id === observer.id;
-          const heldUntil =
-            (times.failed.get(url) ?? Number.NEGATIVE_INFINITY) + (times.flapping.has(url) ? HOLD_MS : 0);
-          const responds = [heldUntil, times.missing.get(url), observer.since].every(isLongAgo);
+          // The hold-down begins when the reader sees the recovery, which it does only while the entry is listed.
+          const backAt = Math.max(
+            ...[times.failed, times.missing].map((at) => at.get(url) ?? Number.NEGATIVE_INFINITY),
+          );
+          const responds = [backAt + (times.flapping.has(url) ? HOLD_MS : 0), observer.since].every(isLongAgo);
           // A copy lists the URL of its original as its own.
           const works = responds || (isOwn && observer.sidecar?.site === undefined && observer.serves);
           if (works && ahead !== undefined) throw new Violation('order', world.now, name, id, `it is behind ${ahead}`);
