@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { judgedJson } from '../../../../src/memberlist/json/memberlist-json.ts';
 import { NOON } from '../../http/fixture.ts';
-import { type Rig, watched } from '../rig.ts';
+import { Rig, watched } from '../rig.ts';
 
 const health = (status: 'READY' | 'NOT_READY', message: string) => ({
   service: { status, message, since: unixMillis(NOON) },
@@ -98,6 +98,18 @@ describe('the account of a failure', () => {
     sites.run(60);
     sites.publish('eu', WITHDRAWN);
     expect(sentence(sites)).toBe('its agent did not confirm that its server works');
+  });
+
+  it('comes from the stored history in a new pod, but only for a failure that was going on', () => {
+    const old = watched();
+    old.run(20, { eu: 502 });
+    const rig = new Rig(['own'], { startsAt: old.seconds + 5 });
+    rig.history.adopt(old.history.toStore());
+    for (const id of ['eu', 'us']) rig.publish(id, WITHDRAWN);
+    expect(['eu', 'us'].map((id) => rig.list.accountOf(nodeId(id)).cause)).toEqual([
+      'its URL returned 502',
+      'its agent did not confirm that its server works',
+    ]);
   });
 
   it('stays in the history to store if a request ends after the node has stopped', () => {
