@@ -58,7 +58,7 @@ function take(state: ReaderState, input: Exclude<Input, { kind: 'read' }>, now: 
         const before = rows.get(id);
         if (record === undefined) rows.delete(id);
         else rows.set(id, withRecord(before, record));
-        return record === undefined ? [id, ...prober.forget(id, before?.owner, now.monotonic)] : id;
+        return record === undefined ? prober.forget(id, before?.owner, now.monotonic).concat(id) : id;
       });
     case 'reply': {
       const { ids, showsUplink } = prober.take(input.probe, input.reply, viewpoint.uplinkAt, now);

@@ -83,6 +83,7 @@ describe('pairs of events', () => {
     '3x2:gatedGateway@eu/inside/rollout@us',
     '2x2:limitedGateway@eu',
     '2x2:lostBehindCache@eu',
+    '2x2s:root404@eu/inside/root404@all',
     '3x2:signedMaint@eu/inside/lost@eu',
     '2x2:signedMaint@eu/inside/rollout@all',
   ])('%s keeps all rules without a warm-up, or with a rare event', (name) => {
@@ -104,7 +105,10 @@ describe('pairs of events', () => {
       fault: 'an agent without contact blames every URL that fails',
       name: '3x2p:gossipCut@us/inside/uplink@us',
       rule: 'no false failure',
-      plant: () => vi.spyOn(Target.prototype, 'failsWithoutProof', 'get').mockReturnValue(false).mockRestore,
+      plant: () => {
+        const spy = vi.spyOn(Target.prototype, 'failsWithoutProof', 'get').mockReturnValue(false);
+        return () => spy.mockRestore();
+      },
     },
     {
       fault: 'a 404 never counts',
