@@ -24,6 +24,7 @@ const RELEASE = lastRelease();
 const ID = 'prod-sa';
 const HOST = 'muster.market.example.com';
 const LOAD_BALANCER = '10.77.0.171';
+const INGRESS = '10.77.0.172';
 const PUBLIC_NAME = 'market.ap.example.com';
 const SERVICE_URL = `https://${PUBLIC_NAME}`;
 const COPY_URL = 'https://drill.ap.example.com';
@@ -45,6 +46,14 @@ const listed = async () => ((await (await peer.get(SERVICES_PATH)).json()) as { 
 const peerLists = async (...urls: readonly string[]) => expect.poll(listed, POLLING).toEqual(urls);
 const logsOf = async (server: WebServer) => server.kubectl('logs --selector app=web --container muster --tail -1');
 const doctorIn = async (server: WebServer) => server.kubectl('exec deployment/web -c muster -- muster doctor || true');
+
+/** Reads `/services` in each pod, which makes its agent watch the first entries and store what it finds. */
+async function expectOwnListed(server: WebServer): Promise<void> {
+  for (const pod of await server.pods()) {
+    const read = async () => server.kubectl(`exec ${pod} -c web -- wget -qO- http://127.0.0.1:7980${SERVICES_PATH}`);
+    await expect.poll(read, POLLING).toContain(`"id":"${ID}"`);
+  }
+}
 
 /** The statuses of the service that the peer has shown, in order. Unlike a poll, its events miss no gap. */
 async function statuses(): Promise<readonly unknown[]> {
@@ -102,7 +111,7 @@ async function rollBack(): Promise<void> {
 
 beforeAll(async () => {
   node.addAddress(HOST, LOAD_BALANCER);
-  await Promise.all([node.importRelease(RELEASE), web.prepare(), ingress.start(PUBLIC_NAME, '10.77.0.172')]);
+  await Promise.all([node.importRelease(RELEASE), web.prepare(), ingress.start(PUBLIC_NAME, INGRESS)]);
   await admin.run(`
     muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port 7971 --output peer.yaml
     muster invite ${ID} --host ${HOST} --output acme/${ID}.yaml
@@ -129,6 +138,7 @@ afterAll(async () => {
 step('upgrade: the component of the last release is replaced without a gap or a failed request', async () => {
   await peerLists(SERVICE_URL);
   expect((await member())?.state.musterVersion).toContain(lastVersion());
+  await expectOwnListed(web);
   await expectNoGap(async () => {
     await web.follow('Upgrade a sidecar', '', UPGRADE_PAGE);
     await web.settledAt(2);
@@ -191,6 +201,8 @@ step('public URL: the public check fails on 503, a wrong certificate and a refus
   await admin.run(`cp local-check.yaml ${OVERRIDES}`);
   await reload();
   await peerLists(SERVICE_URL);
+  // The pods request their own URL, so the pipeline's check would rightly fail without an ingress.
+  await ingress.start(PUBLIC_NAME, INGRESS);
 });
 
 step(
@@ -273,7 +285,9 @@ step('failover: a scale-down has no gap, and the only pod then withdraws without
 
 step('rollback: the last release takes over without a gap, and hands back once newTag is removed', async () => {
   await expectNoGap(async () => {
+    await expectOwnListed(copy);
     await rollBack();
+    await expectOwnListed(copy);
     await admin.run('sed -i /newTag/d apps/web/copy/kustomization.yaml');
     await copy.apply();
     await copy.settledAt(2);
