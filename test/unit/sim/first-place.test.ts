@@ -6,7 +6,7 @@ import { Target } from '../../../src/memberlist/services/urls/target.ts';
 import { replaced } from '../../helpers/sim/sabotage/sabotage.ts';
 import { Clusters } from '../../helpers/sim/sim-clusters.ts';
 
-/** `MEASURE=20` runs so many seeds, and prints the results (see bench/README.md). */
+/** `MEASURE=20` runs so many seeds, and prints the results. */
 const MEASURE = process.env['MEASURE'];
 const seeds = (usual: number) => Array.from({ length: Number(MEASURE ?? usual) }, (_, index) => index + 1);
 const PODS = ['app1', 'app2'];

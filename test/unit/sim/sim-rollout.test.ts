@@ -10,7 +10,7 @@ import { seededRandom } from '../../../src/base/random.ts';
 import { validMetadataOf } from '../../../src/wire/metadata.ts';
 import { worldOf } from '../../helpers/sim/sim-world.ts';
 
-/** `CLUSTERS=300` is the size for bench/README.md, and takes several minutes. */
+/** `CLUSTERS=300` plays the largest mesh, and takes several minutes. */
 const CLUSTERS = Number(process.env['CLUSTERS'] ?? 30);
 /** The name of a pod is that of its cluster and a number. */
 const IDS = Array.from({ length: CLUSTERS }, (_, index) => `c${index}x`);
