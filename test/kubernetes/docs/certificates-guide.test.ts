@@ -215,20 +215,19 @@ step('networking.md, "Invite an outbound cluster": it joins, and follows each ro
   await mesh.expectIntact();
 
   const change = async (id: string, flags: string): Promise<void> => {
-    const keeping = flags.includes('relay') ? '--keep-keys' : '';
-    await mesh.run(
-      `muster invite ${id} ${keeping} ${outbound.inline('Choose relays', flags)} --output acme/${id}.yaml`,
-    );
+    const keeping = flags === '--relay ""' ? '--keep-keys' : '';
+    const given = outbound.inline('Choose relays', flags).replace('relay-ap', 'prod-eu --relay prod-us');
+    await mesh.run(`muster invite ${id} ${keeping} ${given} --output acme/${id}.yaml`);
     await mesh.cluster(id).restart(await mesh.read(`acme/${id}.yaml`));
   };
-  await Promise.all([change('store-17', '--relay prod-eu'), change('staging', '--outbound')]);
+  await Promise.all([change('store-17', '--keep-keys --relay'), change('staging', '--outbound')]);
   await mesh.untilWhole();
   expect(mesh.cluster('store-17').file).toMatchObject({ relays: ['prod-eu', 'prod-us'] });
   expect(mesh.cluster('staging').file).toMatchObject({ outbound: true });
   await Promise.all([
     change('store-17', '--relay ""'),
     change('staging', '--host HOST'),
-    change('prod-us', '--no-relay'),
+    change('prod-us', '--keep-keys --no-relay'),
   ]);
   expect(mesh.cluster('store-17').file).not.toHaveProperty('relays');
   expect(mesh.cluster('staging').file).not.toHaveProperty('outbound');
