@@ -15,6 +15,13 @@ const SYNC = '--set-json=kubernetes.sync={"controller":"flux","url":"https://eu.
 
 interface Manifest {
   readonly kind: string;
+  readonly spec?: { readonly endpoints?: { relabelings?: readonly object[] }[] };
+}
+
+/** Adds the one difference that the changelog announces: the label `mesh` on each scraped endpoint. */
+function addMeshLabel(manifests: readonly Manifest[]): void {
+  for (const endpoint of manifests.find(({ kind }) => kind === 'ServiceMonitor')?.spec?.endpoints ?? [])
+    endpoint.relabelings = [...(endpoint.relabelings ?? []), { targetLabel: 'mesh', replacement: 'acme' }];
 }
 
 function render(chart: string, flags: readonly string[]): readonly Manifest[] {
@@ -47,6 +54,7 @@ describe.for(releasesWith('throwaway-mesh'))(
     )('%s', ([, flags]) => {
       const before = render(join(folder, CHART), flags());
       expect(before.map(({ kind }) => kind)).toContain('Deployment');
+      addMeshLabel(before);
       expect(render(CHART, flags())).toEqual(before);
     });
   },
