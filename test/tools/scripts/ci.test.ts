@@ -51,7 +51,8 @@ test('the steps of CI have every test file in one project, also a file in a new 
   const folders = new Set(['test', ...TEST_FILES.map((name) => name.split('/', 2).join('/'))]);
   const files = [...TEST_FILES, ...[...folders].map((folder) => `${folder}/new/new.test.ts`)];
   const root = checkoutWith(files);
-  const steps = /The steps are: (.*)/.exec(ci(root, 'full', 'bench', 'unknown').stderr)?.[1]?.split(' ') ?? [];
+  const steps =
+    /The steps are: (.*)/.exec(ci(root, 'full', 'bench', 'external', 'unknown').stderr)?.[1]?.split(' ') ?? [];
   const commands = steps.map((step) => scripts[step === 'test' ? 'test' : `test:${step}`]).join(' ');
   const projects = [...commands.matchAll(/--project '?([\w*-]+)/g)].map(([, name]) => `--project=${name}`);
   // Without a project, Vitest would list all.
