@@ -2,12 +2,13 @@ import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { allHealthy } from '../../helpers/agent/agent-process.ts';
 import { type Agents, agentsOf } from '../../helpers/agent/agents.ts';
 import { FakeHub, HUB_TOKEN } from '../../helpers/cli/fake-hub.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import installKubernetes from '../../kubernetes/lab/tools.ts';
 
 const run = promisify(execFile);
 
@@ -49,6 +50,8 @@ async function meshOf(agents: Agents): Promise<Readonly<Record<string, string>>>
   await seed.waitFor(allHealthy(...NAMES, 'silent'), HANG_MS, 'all');
   return { MUSTER_HTTP: `http://${seed.http}` };
 }
+
+beforeAll(installKubernetes);
 
 test('kubectl reads the files that muster kubeconfig writes, with the same names', async (context) => {
   const agents = agentsOf(context);

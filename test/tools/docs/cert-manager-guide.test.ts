@@ -2,12 +2,13 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
 import { type Agents, agentsOf } from '../../helpers/agent/agents.ts';
 import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
 import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import installKubernetes from '../../kubernetes/lab/tools.ts';
 
 // Kustomize and Helm render the text of the docs, and real agents run on it. The test plays cert-manager and kubelet.
 
@@ -130,6 +131,8 @@ async function install(agents: Agents, recipe: Recipe, id: string, issuer: Issue
   await issue(issuer, 60_000);
   return { list, issue, launch, specOf, sources };
 }
+
+beforeAll(installKubernetes);
 
 test('cert-manager: with only the root listed, the agent says to list the intermediate', async (context) => {
   const agent = (await install(agentsOf(context), chart, 'eu', first, [root])).launch();

@@ -1,3 +1,4 @@
+// @module-tag long
 import { execFileSync } from 'node:child_process';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -122,7 +123,7 @@ describe.for(ReleasedSidecar.all)('the Kustomize components of release $release'
       expect(before.filter((value) => !after.has(value))).toEqual([]);
       // Since 0.5.0 only the readers' Service has gained a value. To 0.4.0, the components add what those of 0.5.0 did.
       const [since = sidecar] = isSince050 ? [sidecar] : ReleasedSidecar.since050;
-      const released = await render(context, since.path('component'), kustomization);
+      const released = since === sidecar ? before : await render(context, since.path('component'), kustomization);
       const gained = [...after].filter((value) => !released.includes(value));
       const annotation: unknown = expect.stringMatching(FOR_TRAEFIK);
       expect(gained).toEqual(Object.hasOwn(SINCE_060, name) && !isSince090 ? [annotation] : []);
