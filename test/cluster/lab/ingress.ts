@@ -21,11 +21,11 @@ export class Ingress {
   async start(name: string, address: string): Promise<void> {
     await this.#admin.run(`ip address replace ${address}/24 dev lan`);
     addToDns(name, address);
-    await this.useCertificateFor(name);
+    await this.#useCertificateFor(name);
     await once(this.#server.listen(443, address), 'listening');
   }
 
-  async useCertificateFor(name: string): Promise<void> {
+  async #useCertificateFor(name: string): Promise<void> {
     const ca = join(LAB, 'nodes', this.#node.name, 'ca');
     await this.#admin.run(`
       openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ingress.key -out ingress.crt \

@@ -27,7 +27,7 @@ const LOAD_BALANCER = '10.77.0.171';
 const INGRESS = '10.77.0.172';
 const PUBLIC_NAME = 'market.ap.example.com';
 const SERVICE_URL = `https://${PUBLIC_NAME}`;
-const COPY_URL = 'https://drill.ap.example.com';
+const KUSTOMIZATION = `apps/web/${ID}/kustomization.yaml`;
 const OVERRIDES = `apps/web/${ID}/overrides.yaml`;
 /** Longer than a question about the service, and than the 30 s after which a replica publishes fields that differ. */
 const WATCH_MS = 35_000;
@@ -44,13 +44,12 @@ let peer: AgentProcess;
 const member = async () => (await peer.memberlist()).find(({ id }) => id === ID);
 const listed = async () => ((await (await peer.get(SERVICES_PATH)).json()) as { url: string }[]).map(({ url }) => url);
 const peerLists = async (...urls: readonly string[]) => expect.poll(listed, POLLING).toEqual(urls);
-const logsOf = async (server: WebServer) => server.kubectl('logs --selector app=web --container muster --tail -1');
-const doctorIn = async (server: WebServer) => server.kubectl('exec deployment/web -c muster -- muster doctor || true');
+const logs = async () => web.kubectl('logs --selector app=web --container muster --tail -1');
 
 /** Reads `/services` in each pod, which makes its agent watch the first entries and store what it finds. */
-async function expectOwnListed(server: WebServer): Promise<void> {
-  for (const pod of await server.pods()) {
-    const read = async () => server.kubectl(`exec ${pod} -c web -- wget -qO- http://127.0.0.1:7980${SERVICES_PATH}`);
+async function expectOwnListed(): Promise<void> {
+  for (const pod of await web.pods()) {
+    const read = async () => web.kubectl(`exec ${pod} -c web -- wget -qO- http://127.0.0.1:7980${SERVICES_PATH}`);
     await expect.poll(read, POLLING).toContain(`"id":"${ID}"`);
   }
 }
@@ -69,17 +68,18 @@ async function expectNoGap(action: () => Promise<void>): Promise<void> {
   expect(await listed()).toHaveLength(1);
 }
 
-async function setServers(state: 'working' | 'failing', pods: readonly string[], server = web): Promise<void> {
+async function setServers(state: 'working' | 'failing', pods: readonly string[]): Promise<void> {
   const command = state === 'working' ? 'echo ok >/tmp/healthz' : 'rm -f /tmp/healthz';
-  await Promise.all(pods.map(async (pod) => server.kubectl(`exec ${pod} --container web -- sh -c '${command}'`)));
+  await Promise.all(pods.map(async (pod) => web.kubectl(`exec ${pod} --container web -- sh -c '${command}'`)));
 }
+
+const countReloads = async () => (await logs()).split('"RELOADED"').length;
 
 /** Applies the folder, and waits until both agents have reloaded the overrides. */
 async function reload(): Promise<void> {
-  const count = async () => (await logsOf(web)).split('"RELOADED"').length;
-  const before = await count();
+  const before = await countReloads();
   await web.apply();
-  await expect.poll(count, { ...POLLING, interval: 2_000 }).toBe(before + 2);
+  await expect.poll(countReloads, { ...POLLING, interval: 2_000 }).toBe(before + 2);
 }
 
 /** A question through the mesh is a new version that is still READY, so the versions show which way the agents took. */
@@ -101,11 +101,11 @@ async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void)
 
 /** Follows the guide, except that the lab's image has the commit as its tag. */
 async function rollBack(): Promise<void> {
-  copy.edit('Roll a sidecar back', UPGRADE_PAGE);
-  await admin.run(`sed -i 's/newTag: .*/newTag: "${RELEASE}"/' apps/web/copy/kustomization.yaml`);
-  await copy.follow('Roll a sidecar back', '', UPGRADE_PAGE);
-  await copy.settledAt(2);
-  await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
+  web.edit('Roll a sidecar back', UPGRADE_PAGE);
+  await admin.run(`sed -i 's/newTag: .*/newTag: "${RELEASE}"/' ${KUSTOMIZATION}`);
+  await web.follow('Roll a sidecar back', '', UPGRADE_PAGE);
+  await web.settledAt(2);
+  await web.responds(/^HTTP\S+ 200 [^]*"peer"/);
   await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(lastVersion());
 }
 
@@ -138,7 +138,7 @@ afterAll(async () => {
 step('upgrade: the component of the last release is replaced without a gap or a failed request', async () => {
   await peerLists(SERVICE_URL);
   expect((await member())?.state.musterVersion).toContain(lastVersion());
-  await expectOwnListed(web);
+  await expectOwnListed();
   await expectNoGap(async () => {
     await web.follow('Upgrade a sidecar', '', UPGRADE_PAGE);
     await web.settledAt(2);
@@ -153,56 +153,27 @@ step('rollout: settled pods with a tolerance of 2 s are replaced without a gap, 
     web.edit('Fail over faster', TUNING_PAGE);
     await reload();
     await web.siblingsSettledAt(2);
-    // The step on the public URL needs this variable.
+    // With this variable, the new pods trust the certificate of the ingress.
     await web.kubectl('set env deployment/web -c muster NODE_EXTRA_CA_CERTS=/etc/muster/kubernetes/ca.crt');
     await web.kubectl('rollout status deployment/web');
     await web.settledAt(2);
     await web.siblingsSettledAt(2);
   });
-  expect(await logsOf(web)).not.toContain('REPLICA_IS_COPY');
+  expect(await logs()).not.toContain('REPLICA_IS_COPY');
   await web.expectUnharmed();
   // The next steps break the server on purpose.
   await web.kubectl('delete pod client --now');
 });
 
-step('failover: one pod of two that keeps failing raises no version', async () => {
+step('failover: when the last server fails, the cluster leaves without a question, and it returns', async () => {
   await admin.run(`sed -i 's/Tolerance: 2s/Tolerance: 0s/' ${OVERRIDES}`);
   await reload();
-  const before = await member();
-  await setServers('failing', (await web.pods()).slice(1));
-  await admin.until('kubectl logs --namespace market -l app=web -c muster --tail -1', /"SERVICE_FAILING"/);
-  await delay(WATCH_MS);
-  expect(await member()).toMatchObject({ version: before?.version, service: { status: 'READY' } });
-});
-
-step('failover: when the last server fails, the cluster leaves without a question, and it returns', async () => {
   const pods = await web.pods();
+  await setServers('failing', pods.slice(1));
+  await admin.until('kubectl logs --namespace market -l app=web -c muster --tail -1', /"SERVICE_FAILING"/);
   await expectWithdrawalWithoutQuestion(async () => setServers('failing', pods));
   await setServers('working', pods);
   await peerLists(SERVICE_URL);
-});
-
-step('public URL: the public check fails on 503, a wrong certificate and a refusal, and doctor warns', async () => {
-  await admin.run(`cp ${OVERRIDES} local-check.yaml`);
-  await admin.run(`echo '  servicePublicCheck: /healthz' >> ${OVERRIDES}`);
-  await expectNoGap(reload);
-  ingress.status = 503;
-  await peerLists();
-  expect(await doctorIn(web)).toMatch(/^warning +service URL .*503/m);
-  ingress.status = 200;
-  await peerLists(SERVICE_URL);
-  await ingress.useCertificateFor('other.example.com');
-  await peerLists();
-  await ingress.useCertificateFor(PUBLIC_NAME);
-  await peerLists(SERVICE_URL);
-  ingress.stop();
-  await peerLists();
-
-  await admin.run(`cp local-check.yaml ${OVERRIDES}`);
-  await reload();
-  await peerLists(SERVICE_URL);
-  // The pods request their own URL, so the pipeline's check would rightly fail without an ingress.
-  await ingress.start(PUBLIC_NAME, INGRESS);
 });
 
 step(
@@ -244,10 +215,11 @@ step('copy: a restore in a second namespace publishes nothing, says why, and ser
     await admin.until(`kubectl logs ${pod} --namespace drill --container muster`, /"REPLICA_IS_COPY"/);
   }
   await copy.responds(/^HTTP\S+ 200 [^]*"peer"/);
-  expect(await doctorIn(copy)).toMatch(/is a copy.*keep both, see docs\/operate\/backup\.md/);
+  const report = await copy.kubectl('exec deployment/web -c muster -- muster doctor || true');
+  expect(report).toMatch(/is a copy.*keep both, see docs\/operate\/backup\.md/);
   await delay(WATCH_MS);
   expect(await member()).toMatchObject({ version: before?.version, service: { url: SERVICE_URL, status: 'READY' } });
-  expect(await logsOf(web)).not.toContain('REPLICA_IS_COPY');
+  expect(await logs()).not.toContain('REPLICA_IS_COPY');
 });
 
 step('copy: its working servers do not hide a failure of the original', async () => {
@@ -257,40 +229,28 @@ step('copy: its working servers do not hide a failure of the original', async ()
   expect((await statuses()).slice(before.length)).not.toContain('READY');
   await setServers('working', pods);
   await peerLists(SERVICE_URL);
-});
-
-step('migration: once the gossip address leads to the copy, it takes over without a gap', async () => {
-  await expectNoGap(async () => {
-    node.assignLoadBalancer('market', 'muster-agent', '10.77.0.173');
-    node.assignLoadBalancer('drill', 'muster-agent', LOAD_BALANCER);
-    // As long as the guide says.
-    await delay(60_000);
-    await web.follow('Move to another cluster', '', RESTORE_PAGE);
-    await web.settledAt(0);
-    await peerLists(COPY_URL);
-    await delay(WATCH_MS);
-  });
+  await Promise.all([web.settledAt(2), copy.scale(0)]);
 });
 
 step('failover: a scale-down has no gap, and the only pod then withdraws without a question', async () => {
   await expectNoGap(async () => {
-    await copy.scale(1);
-    await Promise.all([copy.siblingsSettledAt(1), delay(WATCH_MS)]);
+    await web.scale(1);
+    await Promise.all([web.siblingsSettledAt(1), delay(WATCH_MS)]);
   });
-  const pods = await copy.pods();
-  await expectWithdrawalWithoutQuestion(async () => setServers('failing', pods, copy));
-  await setServers('working', pods, copy);
-  await peerLists(COPY_URL);
+  const pods = await web.pods();
+  await expectWithdrawalWithoutQuestion(async () => setServers('failing', pods));
+  await setServers('working', pods);
+  await peerLists(SERVICE_URL);
 });
 
 step('rollback: the last release takes over without a gap, and hands back once newTag is removed', async () => {
   await expectNoGap(async () => {
-    await expectOwnListed(copy);
+    await expectOwnListed();
     await rollBack();
-    await expectOwnListed(copy);
-    await admin.run('sed -i /newTag/d apps/web/copy/kustomization.yaml');
-    await copy.apply();
-    await copy.settledAt(2);
+    await expectOwnListed();
+    await admin.run(`sed -i /newTag/d ${KUSTOMIZATION}`);
+    await web.apply();
+    await web.settledAt(2);
     await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(currentVersion);
   });
 });

@@ -2,20 +2,11 @@ import { expect, test } from 'vitest';
 import type { MemberJson } from '../../helpers/agent/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
-import { runMuster } from '../../helpers/general/program.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { BYPASSED_PATH, CACHED_PATH } from '../lab/nginx-ingress.ts';
-import { type BothBehindNginx, bothBehindNginx } from '../lab/nginx-sites.ts';
+import { type BothBehindNginx, bothBehindNginx, doctorAt } from '../lab/nginx-sites.ts';
 import { untilLogged } from '../lab/site.ts';
 import { BOTH_HEALTHY, LAST_RESORT, listsDuring, untilListed, untilPrimary, WATCH_MS } from '../lab/site-reader.ts';
-
-/** What `muster doctor` prints in a member's first pod, as one line. */
-async function doctorAt(sites: BothBehindNginx, id: 'primary' | 'standby'): Promise<string> {
-  const { pods, hosts } = sites[id];
-  const env = { MUSTER_HTTP: `http://${pods[0].agent.http}` };
-  const { stdout } = await runMuster(['doctor'], { env, inside: [...hosts[0].inside, ...sites.inside] });
-  return stdout.replaceAll(/\s+/g, ' ');
-}
 
 function isReady(members: readonly MemberJson[], id: string): boolean {
   return members.some((member) => member.id === id && member.service?.status === 'READY');
@@ -44,7 +35,7 @@ test('public check: a broken primary stays out across failed lookups and a 429, 
     const { answer } = dns;
     dns.answer = 'SERVFAIL';
     await untilLogged(primary.pods, 'PUBLIC_CHECK_INCONCLUSIVE');
-    expect(await doctorAt(sites, 'primary')).toContain("or the name's DNS zone is broken");
+    expect(await doctorAt(sites.primary, sites.inside)).toContain("or the name's DNS zone is broken");
     await keepUp(WATCH_MS);
     dns.answer = answer;
     await respondTwice(sites, 429);
@@ -75,7 +66,7 @@ test('public check: doctor warns of a cache that responds for a broken ingress, 
   });
   const { primary, standby } = sites;
   await keepUp(WATCH_MS);
-  const forwarded = await doctorAt(sites, 'standby');
+  const forwarded = await doctorAt(sites.standby, sites.inside);
   expect(forwarded).toContain('the URL returned 200');
   expect(forwarded).not.toContain('from a cache');
 
@@ -89,7 +80,7 @@ test('public check: doctor warns of a cache that responds for a broken ingress, 
   );
   // nginx does not cache the root, so the primary's URL fails too, and the standby is listed as a last resort.
   await untilListed(primary.pods, LAST_RESORT);
-  const cached = await doctorAt(sites, 'primary');
+  const cached = await doctorAt(sites.primary, sites.inside);
   expect(cached).toContain('the URL returned 200');
   expect(cached).toContain('the response came from a cache');
 });

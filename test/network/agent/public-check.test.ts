@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { measured } from '../../helpers/general/measured.ts';
-import { bothBehindNginx, type NginxSites, nginxSites, PUBLIC_CHECK } from '../lab/nginx-sites.ts';
+import { bothBehindNginx, doctorAt, type NginxSites, nginxSites, PUBLIC_CHECK } from '../lab/nginx-sites.ts';
 import { type SitePod, untilLogged } from '../lab/site.ts';
 import { BOTH_HEALTHY, listsDuring, untilListed, untilStandbyLeads, WATCH_MS } from '../lab/site-reader.ts';
 
@@ -58,6 +58,13 @@ test.concurrent.for(FAULTS)(
     for (const pod of primary.pods) expect(publicCausesIn(pod)).toContainEqual(expect.stringMatching(cause));
   },
 );
+
+test.concurrent('public check: doctor warns of the 503 that has moved the primary', async (context) => {
+  const { primary, standby, nginx, inside } = await nginxSites(context, [PUBLIC_CHECK]);
+  nginx.respondWith(503);
+  await untilStandbyLeads(standby.pods);
+  expect(await doctorAt(primary, inside)).toMatch(/warning service URL \S+ fails from here: it returned 503/);
+});
 
 test('public check: a silent name server does not move the primary', async (context) => {
   // Both URLs need a name. If only the primary's failed to resolve, its zone might be broken, and it would move last.

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { runMuster } from '../../helpers/general/program.ts';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { DnsServer } from './dns.ts';
 import { type Lab, type Lifetime, labOf } from './lab.ts';
@@ -64,6 +65,17 @@ async function startBehindNginx(lab: Lab, context: Lifetime, options: FrontedOpt
 
 export type NginxSite = Awaited<ReturnType<typeof startBehindNginx>>;
 
+/**
+ * What `muster doctor` prints in a member's first pod, as one line.
+ *
+ * @param inside starts a command with the lab's name server
+ */
+export async function doctorAt({ pods, hosts }: NginxSite, inside: readonly string[]): Promise<string> {
+  const env = { MUSTER_HTTP: `http://${pods[0].agent.http}` };
+  const { stdout } = await runMuster(['doctor'], { env, inside: [...hosts[0].inside, ...inside] });
+  return stdout.replaceAll(/\s+/g, ' ');
+}
+
 async function startPrimary(
   { lab, inside }: Awaited<ReturnType<typeof labWithNames>>,
   context: Lifetime,
@@ -83,12 +95,11 @@ async function startPrimary(
  * and 5 are free.
  *
  * @param flags of the primary
- * @param build of the primary
  */
-export async function nginxSites(context: Lifetime, flags: readonly string[], build = 'today') {
+export async function nginxSites(context: Lifetime, flags: readonly string[]) {
   const named = await labWithNames(context);
   const { lab, dns, inside } = named;
-  const primary = await startPrimary(named, context, flags, build);
+  const primary = await startPrimary(named, context, flags, 'today');
   const standby = await startMember(lab, context, {
     id: 'standby',
     hosts: [lab.host(2), lab.host(3)],
@@ -98,7 +109,7 @@ export async function nginxSites(context: Lifetime, flags: readonly string[], bu
   });
   await untilListed([...primary.pods, ...standby.pods], BOTH_HEALTHY);
   const { nginx, serveFrom, replace } = primary;
-  return { lab, primary, standby, nginx, dns, serveFrom, replace };
+  return { lab, primary, standby, nginx, dns, inside, serveFrom, replace };
 }
 
 export type NginxSites = Awaited<ReturnType<typeof nginxSites>>;
@@ -146,16 +157,12 @@ export type BothBehindNginx = Awaited<ReturnType<typeof bothBehindNginx>>;
 export const ALL_HEALTHY = 'primary, standby, third';
 
 /**
- * Like {@link bothBehindNginx}, with one more site, `third`.
+ * Like {@link bothBehindNginx}, with one more site, `third`. Nobody reads its list of services.
  *
  * @param flags of the third site, in addition to the public check
  */
 export async function threeBehindNginx(context: Lifetime, flags: readonly string[] = []) {
-  return addThirdSite(await bothBehindNginx(context, { hostCount: 9 }), context, [PUBLIC_CHECK, ...flags]);
-}
-
-/** Adds the site `third` to a lab of nine hosts. Nobody reads its list of services. */
-export async function addThirdSite(sites: BothBehindNginx, context: Lifetime, flags: readonly string[]) {
+  const sites = await bothBehindNginx(context, { hostCount: 9 });
   const { lab, dns, inside, primary, standby } = sites;
   dns.names.set('third.shop.test', lab.host(4).management);
   const third = await startBehindNginx(lab, context, {
@@ -163,7 +170,7 @@ export async function addThirdSite(sites: BothBehindNginx, context: Lifetime, fl
     hosts: [lab.host(7), lab.host(8)],
     ingressHost: lab.host(4),
     build: 'today',
-    flags: [`--join=${primary.address}`, ...flags],
+    flags: [`--join=${primary.address}`, PUBLIC_CHECK, ...flags],
     inside,
   });
   for (const { agent } of [...primary.pods, ...standby.pods, ...third.pods])
