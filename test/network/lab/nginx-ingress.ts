@@ -96,8 +96,6 @@ export async function startNginx({ agents }: Lab, context: Lifetime, options: In
     passesOf: (pod: Host): number => checksOf(pod, 200),
     /** How many tests of the URL have come from the pod on this host, with this status or with any. */
     testsOf: (pod: Host, status?: number): number => countLogged(pod, `"HEAD / HTTP/1.1" ${status ?? ''}`),
-    /** How many requests of any kind have come from this host. */
-    requestsOf: (client: Host): number => countLogged(client, ''),
     forgetRequests: (): void => writeFileSync(path('access.log'), ''),
   };
 }

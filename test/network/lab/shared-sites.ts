@@ -10,10 +10,7 @@ async function endFaults({ dns, primary, standby }: DefaultSites): Promise<void>
     nginx.forgetRequests();
     await nginx.useCertificate();
     serveFrom(pods);
-    for (const pod of pods) {
-      pod.status = 200;
-      pod.delaysMs.length = 0;
-    }
+    for (const pod of pods) pod.status = 200;
   }
 }
 

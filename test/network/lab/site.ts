@@ -23,8 +23,6 @@ export interface SitePod {
   status: number;
   /** How many checks its server has received. */
   checks: number;
-  /** How long its server takes for each of the next checks. Later ones take no time. */
-  readonly delaysMs: number[];
   /** Its server responds to nothing before this monotonic time. */
   pausedUntil: number;
   readonly server: { readonly host: string; readonly port: number };
@@ -80,7 +78,6 @@ export class Site {
       recording,
       status,
       checks: 0,
-      delaysMs: [],
       pausedUntil: 0,
       useKey,
     };
@@ -91,8 +88,7 @@ export class Site {
       // Users and other clusters request the root, which is no check. It tells them which site they have reached.
       const isCheck = url !== '/';
       if (isCheck) pod.checks += 1;
-      const delayMs = isCheck ? (pod.delaysMs.shift() ?? 0) : 0;
-      const waitMs = Math.max(delayMs, pod.pausedUntil - performance.now());
+      const waitMs = Math.max(0, pod.pausedUntil - performance.now());
       setTimeout(() => response.writeHead(pod.status).end(isCheck ? '' : this.#id), waitMs).unref();
     }).unref();
     await once(server.listen(0, network.observer), 'listening');

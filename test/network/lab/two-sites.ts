@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { Balancer } from '../../helpers/node/balancer.ts';
 import { makeNodeCertificate, selfSigned } from '../../helpers/platform/certificates.ts';
-import { lastRelease, programOf } from '../../helpers/released/release.ts';
+import { programOf } from '../../helpers/released/release.ts';
 import { run } from './command.ts';
 import { type Lab, type Lifetime, labOf } from './lab.ts';
 import { GOSSIP_PORT, type Host } from './network.ts';
@@ -11,7 +11,6 @@ import { Site, stopPods } from './site.ts';
 import { BOTH_HEALTHY, untilListed } from './site-reader.ts';
 import { serveStateSecret } from './state-secret.ts';
 
-export const BUILDS = ['today', lastRelease()];
 /** These labels make a record as large as the certificate of an RSA cluster CA does. */
 export const LARGE_LABELS = Array.from({ length: 16 }, (_, index) => `--label=filler-${index}=${'x'.repeat(60)}`);
 

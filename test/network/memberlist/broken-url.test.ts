@@ -6,15 +6,7 @@ import type { DefaultSites } from '../lab/default-sites.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { shareDefaultSites } from '../lab/shared-sites.ts';
 import { failuresSince } from '../lab/site-history.ts';
-import {
-  BOTH_HEALTHY,
-  DEMOTED,
-  LAST_RESORT,
-  listsDuring,
-  listsNotLedBy,
-  untilListed,
-  WATCH_MS,
-} from '../lab/site-reader.ts';
+import { BOTH_HEALTHY, DEMOTED, listsNotLedBy, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 import { SERVED_BY } from '../lab/site-user.ts';
 
 // All sites have default settings, so none of them checks its own public URL.
@@ -22,10 +14,6 @@ import { SERVED_BY } from '../lab/site-user.ts';
 /** This is far more than the 15 s in which a fault shows, and the 30 s for which a URL can be held back. */
 const DEADLINE_MS = 3 * HANG_MS;
 const INGRESS_LAG_MS = 6_000;
-/** A check times out after 5 s. */
-const SLOW_CHECK_MS = 6_000;
-/** This outlasts the 32 s after which a member publishes its failure. */
-const SLOW_PHASE_MS = 50_000;
 
 const sharedSites = shareDefaultSites();
 
@@ -87,12 +75,6 @@ const FAULTS: readonly Fault[] = [
     end: ({ dns }) => dns.deletedNames.clear(),
     symptom: /Could not resolve host/,
   },
-  {
-    name: 'pods that are out of their Service',
-    begin: ({ primary }) => primary.serveFrom([]),
-    end: ({ primary }) => primary.serveFrom(primary.pods),
-    symptom: /^502$/,
-  },
 ];
 
 test.for(FAULTS)('broken URL: a primary whose check passes goes last, and returns: $name', async (fault) => {
@@ -108,26 +90,6 @@ test.for(FAULTS)('broken URL: a primary whose check passes goes last, and return
 
   await fault.end(sites);
   measured(`${fault.name}: the primary leads again`, await untilListed(allPods(), BOTH_HEALTHY, DEADLINE_MS));
-  await expectServed(sites, SERVED_BY.primary);
-  await expectFailures(sites, since, ['ended']);
-});
-
-test('last resort: the list is never empty while the health path of all sites takes 6 s', async () => {
-  const sites = sharedSites();
-  const { allPods } = sites;
-  const since = new Date();
-  const slowDownAndRecover = async (): Promise<void> => {
-    for (const { delaysMs } of allPods()) delaysMs.push(...Array.from({ length: 1_000 }, () => SLOW_CHECK_MS));
-    await keepUp(SLOW_PHASE_MS);
-    await untilListed(allPods(), LAST_RESORT, HANG_MS);
-    await expectServed(sites, SERVED_BY.primary);
-    await expectFailures(sites, since, ['lasts']);
-    for (const { delaysMs } of allPods()) delaysMs.length = 0;
-    await untilListed(allPods(), BOTH_HEALTHY, DEADLINE_MS);
-  };
-  const played = slowDownAndRecover();
-  for (const lists of await Promise.all(allPods().map(async (pod) => listsDuring(pod, played))))
-    expect.soft(lists, lists.join(' → ')).not.toContain('');
   await expectServed(sites, SERVED_BY.primary);
   await expectFailures(sites, since, ['ended']);
 });

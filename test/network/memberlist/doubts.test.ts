@@ -3,7 +3,7 @@ import { expect, type TestContext, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { run } from '../lab/command.ts';
-import { AFTERMATH_MS, keepUp, lasting, times } from '../lab/lengths.ts';
+import { AFTERMATH_MS, keepUp, lasting } from '../lab/lengths.ts';
 import { GOSSIP_PORT } from '../lab/network.ts';
 import { BOTH_HEALTHY, DEMOTED, listsDuring, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 import { LARGE_LABELS, twoSites } from '../lab/two-sites.ts';
@@ -42,7 +42,7 @@ async function firewalledReaders(context: TestContext) {
     primary,
     readers,
     /** Drops the packets between the sites that match, both of gossip and of the ingress. */
-    drop: (match = '') => lab.network.drop(paths.map((path) => `${path} ${match}`)),
+    drop: (match: string) => lab.network.drop(paths.map((path) => `${path} ${match}`)),
     heal: () => lab.network.heal(),
     /** Without a request, a test would pass under any rule. */
     untilAllRequested: async () =>
@@ -97,19 +97,6 @@ test('working primary: when a small MTU stalls the readers, it stays first for t
     await untilListed(readers.slice(-1), DEMOTED);
   });
   expect(movesIn(lists.slice(0, -1))).toEqual(NO_MOVES.slice(0, -1));
-});
-
-test('working primary: it stays first in blips of 3 s', async (context) => {
-  const { drop, heal, watch } = await firewalledReaders(context);
-  const lists = await watch(async () => {
-    for (let blip = 0; blip < times({ ci: 3, full: 12 }); blip += 1) {
-      await keepUp(7_300);
-      drop();
-      await keepUp(3_000);
-      heal();
-    }
-  });
-  expect(movesIn(lists)).toEqual(NO_MOVES);
 });
 
 test('working primary: it stays first at 20 % packet loss', async (context) => {

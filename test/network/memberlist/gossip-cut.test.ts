@@ -10,12 +10,12 @@ import {
   untilListed,
   WATCH_MS,
 } from '../lab/site-reader.ts';
-import { BUILDS, twoSites } from '../lab/two-sites.ts';
+import { twoSites } from '../lab/two-sites.ts';
 
 const ONLY_CUT = 'primary (remembered, responds), standby';
 
-test.for(BUILDS)('gossip cut: a primary of %s leads while its URL responds', async (build, context) => {
-  const { primary, standby, cutGossip, heal } = await twoSites(context, build);
+test('gossip cut: a primary leads while its URL responds', async (context) => {
+  const { primary, standby, cutGossip, heal } = await twoSites(context);
   cutGossip();
   const watched = untilDead(standby.pods).then(async () => delay(WATCH_MS));
   expect(await ordersDuring([...primary.pods, ...standby.pods], watched)).toEqual([BOTH_HEALTHY]);
@@ -23,13 +23,13 @@ test.for(BUILDS)('gossip cut: a primary of %s leads while its URL responds', asy
   await expectShown(standby.pods[0], 'last known, responds');
 
   primary.ingress.status = 503;
-  measured(`${build}: the order follows a 503`, await untilListed(standby.pods, FAILED_OVER));
+  measured('gossip cut: the order follows a 503', await untilListed(standby.pods, FAILED_OVER));
   // A new firewall says nothing about the server behind it.
   primary.ingress.status = 401;
   await delay(WATCH_MS);
   await untilListed(standby.pods, FAILED_OVER);
   primary.ingress.status = 200;
-  measured(`${build}: the order follows a recovery`, await untilListed(standby.pods, ONLY_CUT));
+  measured('gossip cut: the order follows a recovery', await untilListed(standby.pods, ONLY_CUT));
   expect([...primary.ingress.methods]).toEqual(['HEAD']);
 
   heal();

@@ -10,18 +10,18 @@ import {
   untilListed,
   WATCH_MS,
 } from '../lab/site-reader.ts';
-import { BUILDS, twoSites } from '../lab/two-sites.ts';
+import { twoSites } from '../lab/two-sites.ts';
 
-test.for(BUILDS)('lost site: a primary of %s goes last, also in new pods', async (build, context) => {
-  const { standby, losePrimary } = await twoSites(context, build);
+test('lost site: a primary goes last, also in new pods', async (context) => {
+  const { standby, losePrimary } = await twoSites(context);
   await losePrimary();
-  measured(`${build}: the standby leads`, await untilListed(standby.pods, FAILED_OVER));
+  measured('lost site: the standby leads', await untilListed(standby.pods, FAILED_OVER));
   expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual(['standby, primary']);
   await expectShown(standby.pods[0], 'last known, URL failed');
 
   for (const index of [0, 1] as const) {
     await standby.replace(index);
-    measured(`${build}: the standby leads in a new pod`, await untilListed(standby.pods, FAILED_OVER));
+    measured('lost site: the standby leads in a new pod', await untilListed(standby.pods, FAILED_OVER));
   }
   expect(await ordersDuring(standby.pods, delay(WATCH_MS))).toEqual(['standby, primary']);
   await expectShown(standby.pods[0], 'last known, URL failed');

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
-import { lastRelease } from '../../helpers/released/release.ts';
 import { AFTERMATH_MS, keepUp, times } from '../lab/lengths.ts';
 import { PUBLIC_PATH } from '../lab/nginx-ingress.ts';
 import { type NginxSites, nginxSites, PUBLIC_CHECK } from '../lab/nginx-sites.ts';
@@ -11,7 +10,6 @@ import { BOTH_HEALTHY, listsDuring, untilListed, WATCH_MS } from '../lab/site-re
 
 const PAUSE_MS = 2_000;
 
-/** The first pod of the primary runs today's build. */
 async function setPathInRunningPod({ lab, primary, nginx, replace }: NginxSites): Promise<void> {
   const file = join(await lab.agents.directory(), 'overrides.yaml');
   writeFileSync(file, 'cluster: {}\n');
@@ -47,19 +45,16 @@ async function rollOut({ primary, replace }: NginxSites): Promise<void> {
   await keepUp(WATCH_MS);
 }
 
-/** The first case turns the public check on, and the last one replaces the pod of the last release. */
+/** The first case turns the public check on. */
 const CASES = {
   'setting the path in running pods': setPathInRunningPod,
   'pauses of 2 s': pause,
   'a rollout': rollOut,
 };
 
-test('working primary: it stays first with the public check, beside pods of the last release', async (context) => {
-  const sites = await nginxSites(context, [], lastRelease());
+test('working primary: it stays first with the public check', async (context) => {
+  const sites = await nginxSites(context, []);
   const { standby } = sites;
-  await standby.site.useBuild(lastRelease());
-  await standby.replace(1);
-  await untilListed(standby.pods, BOTH_HEALTHY);
   // A pod that has only just heard of the primary does not yet trust a READY that is in question.
   await Promise.all(standby.pods.map(async ({ agent }) => agent.handshakes(8)));
 

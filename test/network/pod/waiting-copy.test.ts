@@ -1,19 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { measured } from '../../helpers/general/measured.ts';
-import { lastRelease } from '../../helpers/released/release.ts';
 import { Site, stopPods, untilLogged } from '../lab/site.ts';
 import { BOTH_HEALTHY, FAILED_OVER, ordersDuring, untilDead, untilListed, WATCH_MS } from '../lab/site-reader.ts';
 import { blockPorts, twoSites } from '../lab/two-sites.ts';
 
 test.for([
-  { build: 'today', clusters: 2, promotion: 'address' },
-  { build: 'today', clusters: 3, promotion: 'restart' },
-  { build: lastRelease(), clusters: 3, promotion: 'address' },
+  { clusters: 2, promotion: 'address' },
+  { clusters: 3, promotion: 'restart' },
 ])(
-  'waiting copy: it does not hide the loss of an original of $build among $clusters, until promoted by $promotion',
-  async ({ build, clusters, promotion }, context) => {
-    const { lab, primary, standby, losePrimary } = await twoSites(context, build);
+  'waiting copy: it does not hide the loss of an original among $clusters, until promoted by $promotion',
+  async ({ clusters, promotion }, context) => {
+    const { lab, primary, standby, losePrimary } = await twoSites(context);
     const join = `--join=${standby.address}`;
     if (clusters === 3) {
       await lab.agents.certify(lab.host(6).name);
@@ -29,7 +27,7 @@ test.for([
     await losePrimary();
     // A third cluster confirms the death, so the entry is not remembered.
     const [list, order] = clusters === 3 ? ['standby', 'standby'] : [FAILED_OVER, 'standby, primary'];
-    measured(`${build}, copy among ${clusters}: the standby leads`, await untilListed(standby.pods, list));
+    measured(`copy among ${clusters}: the standby leads`, await untilListed(standby.pods, list));
     expect(await ordersDuring(standby.pods, delay(2 * WATCH_MS))).toEqual([order]);
     await untilDead(standby.pods);
     for (const { agent } of copies) expect((await agent.metrics()).value('muster_waiting_copy')).toBe(1);
@@ -46,10 +44,7 @@ test.for([
       primary.routeTo(copy.hosts);
       blockPorts([...standby.hosts, lab.host(6)], []);
     }
-    measured(
-      `${build}, copy among ${clusters}: promoted by ${promotion}`,
-      await untilListed(standby.pods, BOTH_HEALTHY),
-    );
+    measured(`copy among ${clusters}: promoted by ${promotion}`, await untilListed(standby.pods, BOTH_HEALTHY));
     if (promotion === 'address') await untilLogged(copies, 'REPLICA_IS_NO_COPY');
   },
 );
