@@ -1,3 +1,4 @@
+// @module-tag external
 /** The guide to Keycloak, with a real one. Its steps share Bob's login, and the last ones change and stop Keycloak. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

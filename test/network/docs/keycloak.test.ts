@@ -1,3 +1,4 @@
+// @module-tag external
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { eventually } from '../../helpers/general/eventually.ts';

@@ -1,3 +1,4 @@
+// @module-tag external
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

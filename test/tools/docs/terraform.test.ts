@@ -1,3 +1,4 @@
+// @module-tag external
 /** Runs the Terraform recipe of docs/use/integrations.md with OpenTofu, against a real agent. */
 
 import { execFile } from 'node:child_process';
