@@ -1,4 +1,5 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
@@ -13,7 +14,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { eventually } from '../../helpers/general/eventually.ts';
 
 const VITEST = resolve('node_modules/vitest/vitest.mjs');
 const TEST_FILES = readdirSync('test', { recursive: true, encoding: 'utf8' })
@@ -54,6 +56,7 @@ test('the steps of CI have every test file in one project, also a file in a new 
   const steps =
     /The steps are: (.*)/.exec(ci(root, 'full', 'bench', 'external', 'unknown').stderr)?.[1]?.split(' ') ?? [];
   const commands = steps.map((step) => scripts[step === 'test' ? 'test' : `test:${step}`]).join(' ');
+  // The step `external` has a second command for the project that its first excludes.
   const projects = [...commands.matchAll(/--project '?([\w*-]+)/g)].map(([, name]) => `--project=${name}`);
   // Without a project, Vitest would list all.
   expect(projects).not.toEqual([]);
@@ -89,4 +92,178 @@ test('count-tests: --without-tag excuses only the skipped tests with that tag', 
   expect(count()).toMatchObject(failure);
   run("test.skip('d', () => {});");
   expect(count('--without-tag=full')).toMatchObject(failure);
+});
+
+/**
+ * Stands in for npm and for the scripts that the steps call. It notes its call, reports one passed test if it is asked
+ * for a report, and then runs `hooks/SCRIPT` if a test has written that for npm's script.
+ */
+const STAND_IN = `#!/bin/bash
+echo "\${0##*/} $*" >>ignored/calls
+for word; do
+  [[ $word != --outputFile.json=* ]] || cp ignored/report.json "\${word#*=}"
+done
+[[ ! -e ignored/hooks/\${2:-none} ]] || source "ignored/hooks/$2"
+`;
+const REPORT = { numPassedTests: 1, numFailedTests: 0, numPendingTests: 0, numTodoTests: 0, success: true };
+const reportWith = (fields: object = {}): string => JSON.stringify({ ...REPORT, testResults: [], ...fields });
+
+/** The lines of `.ci/run` with the other steps. Each would cost time, and the lane `idle` starves on a busy machine. */
+const OTHER_STEPS = /^ {2}'(?!(?:check|network|tools|browser|long|alone) )\w+ +\w+ +\d+ .*\n/gm;
+
+/** A repository in which the real `.ci/run` runs steps that do nothing. Like that script, it needs root. */
+class Repository {
+  readonly root: string;
+  readonly #options;
+
+  constructor(files: readonly string[] = []) {
+    this.root = checkoutWith(files);
+    this.#options = { cwd: this.root, env: { PATH: `${this.root}/ignored/bin:${process.env['PATH']}` } };
+    this.write('.ci/run', readFileSync('.ci/run', 'utf8').replaceAll(OTHER_STEPS, ''));
+    for (const name of readdirSync('scripts')) {
+      if (name.endsWith('.sh')) this.write(`scripts/${name}`, STAND_IN);
+      if (name.endsWith('-tests.mjs')) this.write(`scripts/${name}`, readFileSync(`scripts/${name}`, 'utf8'));
+    }
+    for (const name of ['apt-get', 'npm']) this.write(`ignored/bin/${name}`, STAND_IN);
+    this.write('ignored/bin/mount', '#!/bin/sh\nexit 1');
+    this.write('ignored/report.json', reportWith());
+    this.write('.gitignore', 'artifacts/\nignored/\nnode_modules\n');
+    this.write('source', 'first');
+    this.git('init');
+    this.git('add', '.');
+  }
+
+  write(name: string, content: string): void {
+    mkdirSync(dirname(join(this.root, name)), { recursive: true });
+    writeFileSync(join(this.root, name), content, { mode: 0o755 });
+  }
+
+  git(...args: readonly string[]): void {
+    execFileSync('git', args, { ...this.#options, stdio: 'pipe' });
+  }
+
+  /** Sets what a suite does after it has written its report. */
+  during(suite: string, commands: string): void {
+    this.write(`ignored/hooks/test:${suite}`, commands);
+  }
+
+  start(...args: readonly string[]) {
+    return spawn('.ci/run', args, { ...this.#options, stdio: 'ignore' });
+  }
+
+  run(...args: readonly string[]) {
+    this.write('ignored/calls', '');
+    const { status, stdout } = spawnSync('.ci/run', args, { ...this.#options, encoding: 'utf8' });
+    const rows = [...stdout.matchAll(/^(\w+) +\d+ +\d+ {2}(\w+)$/gm)];
+    const rowsWith = (result: string) => rows.filter((row) => row[2] === result).map(([row]) => row);
+    return {
+      status,
+      stdout,
+      rowsWith,
+      remembered: rowsWith('remembered').map((row) => row.split(' ')[0]),
+      calls: readFileSync(join(this.root, 'ignored/calls'), 'utf8'),
+      count: stdout.trim().split('\n').at(-1),
+    };
+  }
+}
+
+describe('the full run remembers the steps that have passed', () => {
+  test('a repeated run runs only the failed step, and still gives all times and counts all tests', () => {
+    const repository = new Repository();
+    repository.during('network', 'sleep 1');
+    repository.during('tools', 'exit 1');
+    const first = repository.run('full');
+    expect(first).toMatchObject({ status: 1, remembered: [], count: '5 passed, 0 failed' });
+
+    repository.during('tools', '');
+    const second = repository.run('full');
+    expect(second).toMatchObject({ status: 0, count: '5 passed, 0 failed' });
+    expect(second.calls.match(/test:\w+/g)).toEqual(['test:tools']);
+    const [, ...earlier] = first.rowsWith('done');
+    expect(earlier).toHaveLength(5);
+    expect(second.rowsWith('remembered').toSorted()).toEqual(
+      earlier.map((row) => row.replace(/done$/, 'remembered')).toSorted(),
+    );
+  });
+
+  test('a named step always runs, and its latest result counts', () => {
+    const repository = new Repository();
+    repository.run('tools', 'browser');
+    repository.during('browser', 'exit 1');
+    expect(repository.run('browser')).toMatchObject({ status: 1 });
+    expect(repository.run('full')).toMatchObject({ status: 1, remembered: ['tools'] });
+  });
+
+  test('the gate skips no step, and its steps do not count', () => {
+    const repository = new Repository(TEST_FILES);
+    repository.run('tools');
+    const gate = repository.run();
+    expect(gate).toMatchObject({ status: 0, remembered: [], calls: expect.stringContaining('test:tools') });
+    expect(repository.run('full')).toMatchObject({ status: 0, remembered: ['tools'] });
+  });
+
+  test('a step with a skipped test has not passed', () => {
+    const repository = new Repository();
+    repository.write('ignored/report.json', reportWith({ numPendingTests: 1 }));
+    expect(repository.run('check', 'tools')).toMatchObject({ status: 1 });
+    repository.write('ignored/report.json', reportWith());
+    expect(repository.run('full')).toMatchObject({ status: 0, remembered: ['check'] });
+  });
+
+  test.each([
+    ['an edited file forgets them', 'echo other >source', []],
+    ['a deleted file forgets them', 'rm source', []],
+    ['an untracked file forgets them', 'touch "new file"', []],
+    ['a changed mode forgets them', 'chmod -x source', []],
+    ['an ignored file does not', 'touch ignored/new', ['tools']],
+    ['a new time or a change of the index does not', 'touch source; git rm --cached source', ['tools']],
+  ])('%s', (_, change, remembered) => {
+    const repository = new Repository();
+    repository.run('tools');
+    execFileSync('bash', ['-ec', change], { cwd: repository.root });
+    expect(repository.run('full')).toMatchObject({ status: 0, remembered });
+  });
+
+  test('a file that changes during a step fails the run, and forgets all steps', () => {
+    const repository = new Repository();
+    repository.during('alone', 'echo other >source');
+    expect(repository.run('full')).toMatchObject({
+      status: 1,
+      stdout: expect.stringMatching(/have changed during the run:\nsource\n.* in: a changed file\n/s),
+    });
+    repository.during('alone', '');
+    expect(repository.run('full')).toMatchObject({ status: 0, remembered: [] });
+  });
+
+  test('a change that is undone during a step keeps only the steps that had ended before it', () => {
+    const repository = new Repository();
+    repository.during('tools', 'mv source ignored/; mv ignored/source .');
+    repository.run('network', 'tools', 'browser');
+    repository.during('tools', '');
+    expect(repository.run('full')).toMatchObject({ status: 0, remembered: ['network'] });
+  });
+
+  test('an interrupted run keeps the steps that had passed', async () => {
+    const repository = new Repository();
+    repository.during('tools', 'touch ignored/waiting; sleep 600');
+    const run = repository.start('network', 'tools');
+    const ended = once(run, 'exit');
+    try {
+      const read = () => existsSync(join(repository.root, 'ignored/waiting'));
+      await eventually({ what: 'the second step', read, until: Boolean });
+    } finally {
+      run.kill('SIGINT');
+    }
+    expect(await ended).toEqual([143, null]);
+    repository.during('tools', '');
+    expect(repository.run('full')).toMatchObject({ status: 0, remembered: ['network'] });
+  });
+});
+
+test('the step external runs only if it is named, and counts the tests of both its commands', () => {
+  const repository = new Repository();
+  expect(repository.run('full').calls).not.toMatch(/external|keycloak|vault/);
+  expect(repository.run('external')).toMatchObject({ status: 0, count: '2 passed, 0 failed' });
+  repository.during('external', 'exit 1');
+  expect(repository.run('external')).toMatchObject({ status: 1, count: '2 passed, 0 failed' });
 });
