@@ -279,7 +279,7 @@ export class Rig {
   }
 }
 
-function replyOf(behaviour: Behaviour): UrlReply & { readonly tookMs: number } {
+export function replyOf(behaviour: Behaviour): UrlReply & { readonly tookMs: number } {
   if (typeof behaviour === 'number') return replyOf({ status: behaviour });
   if (behaviour === 'tlsAlert') return { outcome: 'refusal', breaksHandshake: true, tookMs: RESPONSE_MS };
   if (typeof behaviour === 'object')
