@@ -27,7 +27,7 @@ interface Times {
   readonly failed: Map<string, number>;
   /** The list lacked the URL. An entry that returns is held back until a request has had its result. */
   readonly missing: Map<string, number>;
-  /** The URLs whose last failure began soon after the one before it. */
+  /** The URLs whose last failure began soon after the one before it, until their hold-down has passed. */
   readonly flapping: Set<string>;
 }
 
@@ -126,6 +126,7 @@ export const order: CheckerFactory = (world) => {
             ...[times.failed, times.missing].map((at) => at.get(url) ?? Number.NEGATIVE_INFINITY),
           );
           const responds = [backAt + (times.flapping.has(url) ? HOLD_MS : 0), observer.since].every(isLongAgo);
+          if (responds) times.flapping.delete(url);
           // A copy lists the URL of its original as its own.
           const works = responds || (isOwn && observer.sidecar?.site === undefined && observer.serves);
           if (works && ahead !== undefined) throw new Violation('order', world.now, name, id, `it is behind ${ahead}`);

@@ -54,6 +54,26 @@ describe('no ghosts', () => {
     expect(() => check(stage.change('n0', 'n1', {}))).not.toThrow();
   });
 
+  it.each([
+    ['n2', 'HEALTHY', 32],
+    ['n2', 'DEAD', 16],
+    ['n0', 'HEALTHY', 16],
+  ] as const)('with %s on the fixed schedule, where the member is %s, allows %i s', (fixed, state, seconds) => {
+    const endLocalVerdict = (): void => {
+      stage.core('n0').verdicts.set('n1', 'DEAD');
+      check(stage.step('n0', [stage.changed('n0', 'n1')]));
+      stage.core('n0').verdicts.delete('n1');
+      check(stage.change('n0', 'n1', {}));
+    };
+    stage.processOf(fixed).hasFixedSchedule = true;
+    stage.setRecord(fixed, 'n1', { state });
+    stage.world.crash('n1');
+    stage.wait(seconds - 1);
+    expect(endLocalVerdict).not.toThrow();
+    stage.wait(1);
+    expect(endLocalVerdict).toThrow(/found dead/);
+  });
+
   it('rejects a member that a new node shows HEALTHY 60 s after its crash', () => {
     stage.world.crash('n1');
     stage.wait(59);
