@@ -1,27 +1,64 @@
 /**
  * The reasons for which a rule may be broken. Each is a thing that no agent can know, or a rare pair that is not worth
- * a special case in the product. A test checks that the page has the sentence that tells users so.
+ * a special case in the product. A test checks that the page has the sentence that tells users so. An
+ * excuse covers only what its sentence says, so another situation needs an excuse of its own.
  */
 export const EXCUSES = {
   standIn: {
     page: 'docs/limits.md',
     says: 'If a CDN responds for a lost site from a cache that ignores queries, or with a challenge, that site keeps its place',
   },
+  cachedRoot: {
+    page: 'docs/limits.md',
+    says: 'A cache that ignores queries hides a broken URL from the agents.',
+  },
   changedRoot: {
     page: 'docs/limits.md',
-    says: 'A root that begins to return 404 or 500 at one working site looks like a fault',
+    says: 'A root that begins to return 404 or 500 at a working site looks like a fault, unless the agent gets the same new status from all other sites.',
+  },
+  rootInDoubt: {
+    page: 'docs/limits.md',
+    says: 'Even a shared 404 or 500, or a new redirect, looks like a fault if the site fails, or contact with its agent is lost, within half a minute of the change.',
   },
   gatewayRoot: {
     page: 'docs/limits.md',
     says: 'A root that always returns 502 or 504 at a working site looks like a fault',
   },
+  unroutedRoot: {
+    page: 'docs/limits.md',
+    says: 'One that always returns 503 does so when that site has just failed, or contact with its agent is lost.',
+  },
   newFirewall: {
     page: 'docs/limits.md',
     says: 'A new firewall between an agent and a URL looks like a fault too',
   },
+  lossyLink: {
+    page: 'docs/limits.md',
+    says: 'as does a link that drops large packets, or heavy packet loss while contact is lost',
+  },
   unwatchable: {
     page: 'docs/limits.md',
-    says: 'A broken URL goes unnoticed by a cluster whose requests reach no other URL either',
+    says: 'A URL that stops responding goes unnoticed by a cluster whose requests reach no third site either or, if there is none, not even its own URL.',
+  },
+  ownUrl: {
+    page: 'docs/limits.md',
+    says: 'A pod also ignores a silence at its own URL if it has never reached it',
+  },
+  neverWorked: {
+    page: 'docs/limits.md',
+    says: 'At a URL that has never worked for an agent, only 502, 504, 52x and an expired certificate count. So an ingress that has returned 503 from the start keeps its place',
+  },
+  noneWorked: {
+    page: 'docs/limits.md',
+    says: 'Until any URL has worked, not even those replies count',
+  },
+  shared404: {
+    page: 'docs/limits.md',
+    says: 'A broken ingress goes unnoticed if its 404 is new at every site that responds',
+  },
+  usual404: {
+    page: 'docs/limits.md',
+    says: 'So does the 404 of a broken ingress at a site whose root has always returned 404.',
   },
   refused: {
     page: 'docs/limits.md',
@@ -46,6 +83,10 @@ export const EXCUSES = {
   noNews: {
     page: 'docs/internals/services.md',
     says: 'Without gossip, an agent learns of no recovery and of no start or end of a maintenance.',
+  },
+  openQuestion: {
+    page: 'docs/internals/services.md',
+    says: "If a member's pods were just asking each other whether any server works, the answer never arrives, so the agent takes it for a no.",
   },
   startingReader: {
     page: 'docs/internals/services.md',

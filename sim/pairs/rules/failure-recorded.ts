@@ -41,6 +41,7 @@ function excuseOf(truth: Truth, pod: PodRecording, site: string, window: Window)
   const isUnheard = truth.ever(window, (at) => !truth.gossips(pod.site, site, at));
   if (isUnheard && kind === 'maintenance') return 'noNews';
   // The site has left the list without a test of its URL, because contact was lost while its question was open.
-  if (isUnheard && kind === 'unobserved' && valueAt(pod.lists, window[1])?.includes(site) === false) return 'noNews';
+  if (isUnheard && kind === 'unobserved' && valueAt(pod.lists, window[1])?.includes(site) === false)
+    return 'openQuestion';
   return hiddenFaultOf(truth, pod, site, window);
 }

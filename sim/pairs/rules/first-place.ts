@@ -2,7 +2,7 @@ import type { Excuse } from '../excuses.ts';
 import { type PodRecording, valueAt } from '../recording.ts';
 import type { Truth, Window } from '../truth.ts';
 import { noticeSeconds, type Rule, SETTLE_IN_LAST_RESORT_SECONDS, SETTLE_SECONDS, throughout } from './rule.ts';
-import { hiddenFaultOf, seemingFaultOf } from './unknowable.ts';
+import { hiddenFaultOf, missingSiteOf, seemingFaultOf } from './unknowable.ts';
 
 /** A site that does not work is not first, and the list is not empty, while another site works. */
 export const firstPlace: Rule = (truth, pod) => {
@@ -32,11 +32,11 @@ function excuseOf(truth: Truth, pod: PodRecording, better: string, window: Windo
   const [, at] = window;
   const list = valueAt(pod.lists, at) ?? [];
   const [first] = list;
-  const isUnheard = (site: string): boolean => truth.ever(window, (each) => !truth.gossips(pod.site, site, each));
-  // The reader may have missed the recovery of the better site, or the start of the first one's maintenance.
-  if (isUnheard(better) && !list.includes(better)) return 'noNews';
-  if (first === undefined) return undefined;
-  if (isUnheard(first) && truth.serves(pod.site, first, at)) return 'noNews';
+  const missing = list.includes(better) ? undefined : missingSiteOf(truth, pod.site, better, window);
+  if (missing !== undefined || first === undefined) return missing;
+  // The reader has missed the start of the first site's maintenance.
+  const isUnheard = truth.ever(window, (each) => !truth.gossips(pod.site, first, each));
+  if (isUnheard && truth.is(first, at, 'maintenance') && truth.serves(pod.site, first, at)) return 'noNews';
   const seeming = seemingFaultOf(truth, pod.site, better, window);
   // A site that fails only its own check is a last resort, and stands ahead of a broken one.
   return hiddenFaultOf(truth, pod, first, window) ?? (seeming === 'failsOwnCheck' ? undefined : seeming);

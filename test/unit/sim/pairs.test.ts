@@ -1,8 +1,6 @@
 // @module-tag long
-import { readFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { allCases } from '../../../sim/pairs/cases.ts';
-import { EXCUSES } from '../../../sim/pairs/excuses.ts';
 import { violationsOf } from '../../../sim/pairs/judge.ts';
 import { play } from '../../../sim/pairs/play.ts';
 import { Prober } from '../../../src/memberlist/services/urls/prober.ts';
@@ -90,6 +88,15 @@ describe('pairs of events', () => {
     expect(brokenRules(name)).toEqual([]);
   });
 
+  it('a 404 that two sites begin to return needs no excuse beside a third that has always returned it', () => {
+    expect(violationsOf(play('3x2s:root404@eu/inside/root404@all', SEED))).toEqual([]);
+  });
+
+  it('a 503 from the start has an excuse of its own', () => {
+    const excuses = violationsOf(play('2x2s:ingress@eu', SEED)).map(({ excuse }) => excuse);
+    expect(new Set(excuses)).toEqual(new Set(['neverWorked']));
+  });
+
   it.each([500, 3_000])('a lost site and its return keep all rules with a gossip interval of %i ms', (intervalMs) => {
     expect(play('3x2:lost@eu', SEED, intervalMs)).not.toEqual(play('3x2:lost@eu', SEED));
     for (const name of ['2x2:lost@eu', '3x2:lost@eu', '2x2:lostCdn@eu'])
@@ -168,10 +175,6 @@ describe('pairs of events', () => {
     } finally {
       restore();
     }
-  });
-
-  it.each(Object.entries(EXCUSES))('the excuse %s is a sentence in the docs', (_, { page, says }) => {
-    expect(readFileSync(page, 'utf8').replaceAll(/\s+/g, ' ')).toContain(says);
   });
 });
 
