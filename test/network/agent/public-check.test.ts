@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { measured } from '../../helpers/general/measured.ts';
@@ -60,10 +62,14 @@ test.concurrent.for(FAULTS)(
 );
 
 test.concurrent('public check: doctor warns of the 503 that has moved the primary', async (context) => {
-  const { primary, standby, nginx, inside } = await nginxSites(context, [PUBLIC_CHECK]);
+  const { lab, primary, standby, nginx, inside } = await nginxSites(context, [PUBLIC_CHECK]);
+  // Unlike an agent, the command requests the URL as a client would, and so must trust the ingress.
+  const ca = join(await lab.agents.directory(), 'ingress.crt');
+  writeFileSync(ca, nginx.ca);
   nginx.respondWith(503);
   await untilStandbyLeads(standby.pods);
-  expect(await doctorAt(primary, inside)).toMatch(/warning service URL \S+ fails from here: it returned 503/);
+  const report = await doctorAt(primary, inside, { NODE_EXTRA_CA_CERTS: ca });
+  expect(report).toMatch(/warning service URL \S+ fails from here: it returned 503/);
 });
 
 test('public check: a silent name server does not move the primary', async (context) => {

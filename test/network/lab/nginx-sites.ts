@@ -70,8 +70,12 @@ export type NginxSite = Awaited<ReturnType<typeof startBehindNginx>>;
  *
  * @param inside starts a command with the lab's name server
  */
-export async function doctorAt({ pods, hosts }: NginxSite, inside: readonly string[]): Promise<string> {
-  const env = { MUSTER_HTTP: `http://${pods[0].agent.http}` };
+export async function doctorAt(
+  { pods, hosts }: NginxSite,
+  inside: readonly string[],
+  variables: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const env = { MUSTER_HTTP: `http://${pods[0].agent.http}`, ...variables };
   const { stdout } = await runMuster(['doctor'], { env, inside: [...hosts[0].inside, ...inside] });
   return stdout.replaceAll(/\s+/g, ' ');
 }
