@@ -10,11 +10,12 @@ function commandsIn(work: string): readonly string[] {
     `init acme --dir ${work}/acme`,
     `invite prod-ap --host muster.ap.example.com --output ${work}/prod-ap.yaml --dir ${work}/acme`,
     `sidecar ${work}/prod-ap.yaml --workload ${work}/server.yaml --namespace shop --output ${work}/apps/web/prod-ap ` +
-      '--service-url https://shop.ap.example.com --image registry.example.com/muster --label env=prod',
+      '--service-url https://shop.ap.example.com --image registry.example.com/muster --label env=prod ' +
+      '--prefer role=primary',
   ];
 }
 
-/** @param release the folder of its build, which is of 0.9.0 or later */
+/** @param release the folder of its build, which is of 0.13.0 or later */
 export async function writeReleasedKustomization(release: string, target: string): Promise<void> {
   const agents = new Agents();
   try {
