@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # build-go.sh tailscale: builds tailscaled, tailscale and a control server for tests, from the Go module proxy. It keeps them in a cache folder,
-# and prints it. The first time takes some minutes.
+# and prints it. It needs Go 1.27, and the first time takes some minutes.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -19,7 +19,6 @@ folder=${XDG_CACHE_HOME:-$HOME/.cache}/muster/$1-$version-$(sha256sum "$source" 
 if [[ ! -x $folder/$program ]]; then
   build=$(mktemp -d)
   trap 'chmod -R u+w "$build" && rm -rf "$build"' EXIT
-  PATH=$(scripts/install-go.sh):$PATH
   cp "$source" "$build"
   mkdir -p "$folder"
   cd "$build"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # install-client-tools.sh: installs openapi-generator, the libraries of its clients for Java and Python, and the YAML parsers of both. It needs
-# Maven, and python3 with pip. It keeps them in a cache folder and prints that: `generator.jar`, `java`, and `python` for PYTHONPATH.
+# Java 25, Maven, and Python 3.15 with pip. It keeps them in a cache folder and prints that: `generator.jar`, `java`, and `python` for PYTHONPATH.
 set -euo pipefail
 
 version=7.27.0

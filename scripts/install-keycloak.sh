@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# install-keycloak.sh [failover]: installs the Keycloak that a test signs in at, or that of the failover guide. It needs Java 17 or later, and
+# install-keycloak.sh [failover]: installs the Keycloak that a test signs in at, or that of the failover guide. It needs Java 25, and
 # Maven. It keeps Keycloak in a cache folder and prints that.
 set -euo pipefail
 
@@ -27,7 +27,7 @@ folder=${XDG_CACHE_HOME:-$HOME/.cache}/muster/keycloak=$version-$(sha256sum <<<"
 if [[ ! -e $folder/complete ]]; then
   for program in java mvn; do
     if ! command -v "$program" >/dev/null; then
-      echo "Keycloak needs $program. On Debian, install default-jre-headless and maven." >&2
+      echo "Keycloak needs $program. Install Java 25 and Maven." >&2
       exit 1
     fi
   done

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # install-kubernetes-clients.sh: installs the Kubernetes clients of Python and Node.js, which the tests of `muster proxy` run. It needs
-# python3 with pip, and npm. It keeps them in a cache folder and prints that: `node_modules`, and `python-VERSION` for PYTHONPATH.
+# Python 3.15 with pip, and npm. It keeps them in a cache folder and prints that: `node_modules`, and `python-VERSION` for PYTHONPATH.
 set -euo pipefail
 
 # The first release that reads tls-server-name, and a recent one.

@@ -1,4 +1,4 @@
-import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -55,11 +55,9 @@ export class Examples {
     for (const name of ['dist', 'node_modules']) symlinkSync(resolve(name), join(root, name));
     mkdirSync(join(root, 'bin'));
     symlinkSync(resolve('dist/src/cli/main.js'), join(root, 'bin/muster'));
-    const go = execFileSync('bash', ['scripts/install-go.sh'], { encoding: 'utf8' }).trim();
     // Debian installs haproxy in a folder that only root has in its PATH.
-    const path = [join(root, 'bin'), dirname(process.execPath), process.env['PATH'], go, '/usr/sbin'];
-    // The Go of conda-forge would look for a C compiler of its own.
-    this.env = { ...process.env, PATH: path.join(delimiter), CGO_ENABLED: '0', ...env };
+    const path = [join(root, 'bin'), dirname(process.execPath), process.env['PATH'], '/usr/sbin'];
+    this.env = { ...process.env, PATH: path.join(delimiter), ...env };
     process.once('exit', this.#killAll);
   }
 

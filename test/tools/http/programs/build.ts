@@ -35,7 +35,6 @@ export async function buildPrograms(folder: string): Promise<Programs> {
   const run = async (file: string, args: readonly string[], more: object = {}): Promise<string> =>
     (await promisify(execFile)(file, args, { env: { ...env, ...more }, maxBuffer: 1 << 26 })).stdout;
   const tools = (await run('scripts/install-client-tools.sh', [])).trim();
-  const go = join((await run('scripts/install-go.sh', [])).trim(), 'go');
   await cp(import.meta.dirname, folder, { recursive: true });
 
   const configs = Object.entries(GENERATORS).map(async ([output, settings], index) => {
@@ -62,7 +61,7 @@ export async function buildPrograms(folder: string): Promise<Programs> {
     java('okhttp-gson'),
     java('native'),
     // With -trimpath, Go's cache also serves the next run, which has another folder.
-    run(go, ['build', '-C', join(folder, 'go'), '-trimpath', '-buildvcs=false', '-o', 'bin/', './read', './parse']),
+    run('go', ['build', '-C', join(folder, 'go'), '-trimpath', '-buildvcs=false', '-o', 'bin/', './read', './parse']),
   ]);
   const ofGo =
     (name: string, ...first: readonly string[]): Program =>
