@@ -43,7 +43,7 @@ export async function writeSidecar(request: SidecarRequest, warn: (warning: stri
   const outdated = await outdatedFiles(output, plan, { image, manifest });
   const own = [...files].filter(([path]) => !outdated.has(path));
   await writeNew(new Map([...component.files, ...own.map(([path, each]) => [join(output, path), each] as const)]));
-  for (const warning of [...doubts, ...aboutOthers, ...outdated.values()]) warn(warning);
+  for (const warning of [...doubts, ...aboutOthers, ...outdated.values()]) if (warning !== undefined) warn(warning);
   const isKustomizationOutdated = outdated.has('kustomization.yaml');
   return { plan, component: { place, release: component.release }, image, omitsTag, isKustomizationOutdated };
 }

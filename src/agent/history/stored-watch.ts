@@ -9,7 +9,7 @@ import { URL_OUTCOMES } from '../../platform/net/url-probe.ts';
 
 const MAX_TEXT_LENGTH = 2_048;
 
-// Release 0.12.0 drops an entry that has an unknown value in a field that it knows. So anything new needs a new field.
+// After a rollback, an agent drops an entry with an unknown value in a known field. So anything new needs a new field.
 const text = z.string().max(MAX_TEXT_LENGTH).refine(isLine);
 const CHAIN = z.object({ state: z.enum(CHAIN_STATES), issuer: text, authorities: text });
 const USUAL = z.object({
@@ -38,8 +38,3 @@ const KNOWN_URL = z.object({
 export const STORED_WATCH: z.ZodType<StoredWatch> = z.object({
   urls: validEntries(z.tuple([text, KNOWN_URL]), MAX_KNOWN_URLS),
 });
-
-/** Returns what to store of a watch, if anything. Without `queries`, release 0.12.0 would drop all of it. */
-export function storable({ urls }: StoredWatch): (StoredWatch & { readonly queries: readonly [] }) | undefined {
-  return urls.length === 0 ? undefined : { urls, queries: [] };
-}

@@ -1,4 +1,5 @@
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -246,16 +247,23 @@ test("labels are texts, and keep the invitation's", async () => {
   });
 });
 
-test('without --prefer, the overrides lack that key, which the last release refuses', async () => {
-  await sidecar(WEB);
-  expect(parse(read('overrides.yaml')).cluster).not.toHaveProperty('prefer');
+test('--prefer is written as one string', async () => {
+  expect(await sidecar(WEB, ['--prefer', 'role=not valid!'])).toMatchObject({ code: 2 });
+  expect(await sidecar(WEB, ['--prefer', 'role=primary,region'])).toMatchObject({ code: 0, stderr: '' });
+  expect(parse(read('overrides.yaml')).cluster.prefer).toBe('role=primary,region');
 });
 
-test('--prefer is written as one string, with a warning about the release', async () => {
-  expect(await sidecar(WEB, ['--prefer', 'role=not valid!'])).toMatchObject({ code: 2 });
-  const { stderr } = await sidecar(WEB, ['--prefer', 'role=primary,region']);
-  expect(stderr).toContain('all pods must run Muster 0.13.0');
-  expect(parse(read('overrides.yaml')).cluster.prefer).toBe('role=primary,region');
+test('it can be repeated over the folder that 0.13.0 wrote with --prefer, and changes nothing there', async () => {
+  cpSync('test/released/95ccc3a/kustomization/prod-ap', FOLDER, { recursive: true });
+  const before = read('overrides.yaml');
+  const flags = [
+    '--namespace=shop',
+    '--service-url=https://shop.ap.example.com',
+    '--image=registry.example.com/muster',
+    '--prefer=role=primary',
+  ];
+  expect(await sidecar(read('server.yaml'), flags)).toMatchObject({ code: 0, stderr: '' });
+  expect(read('overrides.yaml')).toBe(before);
 });
 
 test('a path stays one word in the printed commands', async () => {

@@ -34,6 +34,6 @@ describe.for(releasesWith('watch'))('the data folder of $release', ({ path }) =>
     expect(await readFile(join(data, 'history.json.gz'))).not.toEqual(await readFile(join(path, 'history.json.gz')));
     const released = await watchIn(path);
     expect(JSON.stringify(released)).toContain('"fault":{"reply":{"outcome":"gatewayError","status":502}');
-    expect(await watchIn(data)).toEqual({ ...released, queries: [] });
+    expect(await watchIn(data)).toEqual({ urls: released.urls });
   });
 });
