@@ -260,6 +260,7 @@ test('it can be repeated over the folder that 0.13.0 wrote with --prefer, and ch
     '--namespace=shop',
     '--service-url=https://shop.ap.example.com',
     '--image=registry.example.com/muster',
+    '--label=env=prod',
     '--prefer=role=primary',
   ];
   expect(await sidecar(read('server.yaml'), flags)).toMatchObject({ code: 0, stderr: '' });

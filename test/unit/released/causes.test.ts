@@ -11,6 +11,7 @@ import type { Observed } from '../../../src/memberlist/outages/outages.ts';
 import { readSnapshot } from '../../../src/node/snapshot/snapshot.ts';
 import { validMetadataOf } from '../../../src/wire/metadata.ts';
 import { expectReplay, recordedLines } from '../../helpers/released/recordings.ts';
+import { historyJson } from '../../helpers/released/saved-files.ts';
 
 const pathOf = (release: string, name = ''): string => join('test/released', release, 'causes', name);
 const RELEASES = readdirSync('test/released').filter((release) => existsSync(pathOf(release)));
@@ -44,7 +45,7 @@ describe.for(RELEASES)('failed checks as release %s stored them:', (release) => 
     // Only 0.10.0 wrote `check`.
     expect(released).toContain(release === '2563ea5' ? '"vagueness":-1,"check":"public"' : '"vagueness":-1');
     const written = await encodeHistory(await opened(history), 'acme', 1 << 20, JSON.parse(released).trust);
-    expect(JSON.parse(gunzipSync(written).toString())).toMatchObject(JSON.parse(released) as object);
+    expect(JSON.parse(gunzipSync(written).toString())).toMatchObject(historyJson(history));
   });
 
   it("the snapshot has the public check's fields in a record", async () => {

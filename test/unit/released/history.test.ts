@@ -10,6 +10,7 @@ import { outagesJson } from '../../../src/memberlist/json/outage-text.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
 import { type Observed, OutageHistory } from '../../../src/memberlist/outages/outages.ts';
 import { HISTORY_KEY } from '../../../src/node/snapshot/state-rules.ts';
+import { historyJson } from '../../helpers/released/saved-files.ts';
 
 const pathOf = (release: string, name = ''): string => join('test/released', release, 'history', name);
 const RELEASES = readdirSync('test/released').filter((release) => existsSync(pathOf(release)));
@@ -70,7 +71,7 @@ describe.for(RELEASES)('the history of release %s', (release) => {
     });
 
     it('loses nothing when it is written again', async () => {
-      const released = JSON.parse(gunzipSync(bytes).toString());
+      const released = historyJson(bytes);
       const written = await encodeHistory(await opened(bytes), 'acme', 1 << 20, released.trust);
       expect(JSON.parse(gunzipSync(written).toString())).toMatchObject(released);
     });
