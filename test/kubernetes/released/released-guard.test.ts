@@ -5,12 +5,19 @@ import { parseAllDocuments } from 'yaml';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { ReleasedMesh, type ReleasedObject } from '../../helpers/released/released-mesh.ts';
+import { fieldsIn, replayedReleases } from '../../helpers/released/replayed-releases.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 const SESSION = 'system:serviceaccount:muster-sessions:any';
 const DRY_RUN = `--dry-run=server --as=${SESSION} --as-group=system:masters`;
 
-describe.for(ReleasedMesh.since030)('the guard of release $release', (mesh) => {
+// A policy is a program, so any change of its text counts.
+const MESHES = replayedReleases(ReleasedMesh.since030, (mesh) => ({
+  policy: mesh.items('guard.yaml').map(({ spec }) => spec),
+  hooks: fieldsIn(mesh.text('hooks.yaml')),
+}));
+
+describe.for(MESHES)('the guard of release $release', (mesh) => {
   const step = procedure();
   const chart = `muster deploy/helm/muster --namespace=muster --values=${mesh.path('store.yaml')}`;
   const settings = `--values=${mesh.path('acme/values-without-keys/store-settings.yaml')}`;

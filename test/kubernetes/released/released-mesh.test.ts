@@ -14,6 +14,7 @@ import { runMuster } from '../../helpers/general/program.ts';
 import { auditRecordsIn } from '../../helpers/platform/audit-log.ts';
 import { makeCertificate, tlsSettings } from '../../helpers/platform/certificates.ts';
 import { ReleasedMesh, type ReleasedObject } from '../../helpers/released/released-mesh.ts';
+import { fieldsIn, replayedReleases } from '../../helpers/released/replayed-releases.ts';
 import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
 import { ca, credentials } from '../../helpers/sign-in/cluster-mesh.ts';
 import { read } from '../../helpers/sign-in/gateway-pair.ts';
@@ -22,6 +23,16 @@ import { prepareForAuthServer } from '../lab/documented.ts';
 
 // Today's auth server takes over a cluster with the objects of a release. No agent has a directive, so it gets them
 // only from those objects.
+
+/** The formats of the files that these tests restore. */
+function formatsOf(mesh: ReleasedMesh): readonly ReadonlySet<string>[] {
+  const laptop = ['dave/profile.txt', 'dave/kubeconfig', 'dave/acme.trust'];
+  const cluster = ['directive-sets.yaml', 'sign-ins.yaml', 'users.yaml'];
+  const sync = mesh.isSince020 ? [syncFileOf(mesh), 'audit.txt'] : [];
+  return [...laptop, ...cluster, ...sync].map((name) => fieldsIn(mesh.text(name)));
+}
+
+const syncFileOf = (mesh: ReleasedMesh): string => (mesh.isSince030 ? 'claimed-secrets.yaml' : 'secrets.yaml');
 
 const itemsIn = (text: string): readonly ReleasedObject[] =>
   (parse(text) as { readonly items: readonly ReleasedObject[] }).items;
@@ -58,7 +69,9 @@ afterAll(async () => {
   await rm(root, { recursive: true });
 });
 
-describe.for(ReleasedMesh.all)('the cluster and the laptops of release $release', (mesh) => {
+const MESHES = replayedReleases(ReleasedMesh.all, formatsOf);
+
+describe.for(MESHES)('the cluster and the laptops of release $release', (mesh) => {
   let server: AuthProcess | undefined;
   let port: number;
   let agentPort: number;
@@ -215,7 +228,7 @@ describe.for(ReleasedMesh.all)('the cluster and the laptops of release $release'
       .ready();
     const namespace = `--namespace=fleet-${mesh.release}`;
     await admin('create', 'namespace', `fleet-${mesh.release}`);
-    const secrets = mesh.items(mesh.isSince030 ? 'claimed-secrets.yaml' : 'secrets.yaml');
+    const secrets = mesh.items(syncFileOf(mesh));
     const secret = secrets.find(({ metadata }) => metadata.name === 'kubeconfig-eu');
     const { name, labels, annotations } = secret?.metadata ?? {};
     const restored = JSON.stringify({ ...secret, metadata: { name, labels, annotations } });
