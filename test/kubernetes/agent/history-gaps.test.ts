@@ -2,13 +2,11 @@ import { test } from 'vitest';
 import { HISTORY_KEY } from '../../../src/node/snapshot/state-rules.ts';
 import { Agents } from '../../helpers/agent/agents.ts';
 import { expectTrueGaps } from '../../helpers/agent/history-restarts.ts';
-import { ApiServer } from '../lab/api-server.ts';
+import { sharedApiServer } from '../lab/shared-api-server.ts';
 import { StoredSecret } from '../node/state/stored-secret.ts';
 
 test('history in a state Secret: the time before a kill has a true cause', { tags: 'full' }, async (context) => {
-  const api = await ApiServer.start();
-  context.onTestFinished(async () => api.stop());
-  const secret = await StoredSecret.create(api);
+  const secret = await StoredSecret.create(await sharedApiServer());
   const agents = new Agents(secret.env);
   context.onTestFinished(async () => agents.dispose());
   await agents.certify('eu');

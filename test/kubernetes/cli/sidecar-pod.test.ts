@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
-import { ApiServer } from '../lab/api-server.ts';
+import type { ApiAdmin } from '../lab/api-admin.ts';
+import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // The pod that the API server makes of a folder of `muster sidecar`.
 
@@ -14,7 +15,7 @@ const WRITE = `sidecar ap.yaml --workload server.yaml ${FLAGS}`;
 const LIMITS = { cpu: '1', memory: '1Gi' };
 const SLOW_AND_LIMITED = { terminationGracePeriodSeconds: 120, resources: { limits: LIMITS } };
 const OLD_KUBECTL = `$(${resolve('scripts/install-kubernetes.sh')} old-kubectl)/kubectl`;
-let server: ApiServer;
+let server: ApiAdmin;
 
 interface Pod {
   readonly spec: {
@@ -50,15 +51,10 @@ function expectFitted(pod: Pod): void {
 }
 
 beforeAll(async () => {
-  server = await ApiServer.start();
-  await run(`
-    kubectl create namespace muster; kubectl create serviceaccount default
-    muster init acme; muster invite ap --host ap.example.com --gossip-port 9000 --output ap.yaml`);
+  server = await sharedApiServer();
+  await run('muster init acme; muster invite ap --host ap.example.com --gossip-port 9000 --output ap.yaml');
 });
-afterAll(async () => {
-  await server.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => rmSync(folder, { recursive: true }));
 
 describe('pod-level resources', () => {
   test.each<[string, object, object, object]>([

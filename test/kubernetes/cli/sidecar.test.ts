@@ -5,14 +5,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { CHARTS, documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
-import { ApiServer } from '../lab/api-server.ts';
+import type { ApiAdmin } from '../lab/api-admin.ts';
+import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // What kubectl and the API server make of the folders of `muster sidecar`.
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
 const WRITE =
   '--workload server.yaml --service-url https://shop.example.com --image own.test/muster --output apps/prod';
-let server: ApiServer;
+let server: ApiAdmin;
 
 async function run(script: string): Promise<string> {
   const prelude = `cd ${folder}; muster() { ${resolve('dist/src/cli/main.js')} "$@"; }`;
@@ -20,16 +21,13 @@ async function run(script: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  server = await ApiServer.start();
+  server = await sharedApiServer();
   await run(`
     muster init acme
     muster invite ap --host ap.example.com --output ap.yaml
     muster invite high --host high.example.com --gossip-port 9000 --output high.yaml`);
 });
-afterAll(async () => {
-  await server.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => rmSync(folder, { recursive: true }));
 
 describe.each(['kubectl', `$(${resolve('scripts/install-kubernetes.sh')} old-kubectl)/kubectl`])(
   'kubectl %#',
@@ -92,17 +90,16 @@ describe.each(['kubectl', `$(${resolve('scripts/install-kubernetes.sh')} old-kub
 test('a List as kubectl prints it: the printed commands deploy it, and it can be applied again', async () => {
   writeFileSync(join(folder, 'live.yaml'), documents(workload([HEALTHZ])));
   await run(`
-    kubectl create namespace shop; kubectl create serviceaccount default -n shop
-    kubectl apply -n shop -f live.yaml; kubectl expose -n shop deployment/web --port 80
-    kubectl get -n shop deployments,services -o yaml > server.yaml
+    kubectl apply -f live.yaml; kubectl expose deployment/web --port 80
+    kubectl get deployments,services -o yaml > server.yaml
     rm -rf apps; muster sidecar ap.yaml ${WRITE} > printed`);
   // No controller runs here, so no rollout ends.
   const printed = await run(
     readFileSync(join(folder, 'printed'), 'utf8').replaceAll(/^\S.*/gm, '').replace('rollout status', 'get'),
   );
   expect(printed).toMatch(/deployment.apps\/web configured.*muster-agent +LoadBalancer/s);
-  await run('kubectl scale -n shop deployment/web --replicas 3; kubectl apply --kustomize apps/prod');
-  expect(await run('kubectl get -n shop deployment/web -o jsonpath={..initContainers[*].name}')).toBe('muster');
+  await run('kubectl scale deployment/web --replicas 3; kubectl apply --kustomize apps/prod');
+  expect(await run('kubectl get deployment/web -o jsonpath={..initContainers[*].name}')).toBe('muster');
 });
 
 const settings = (name: string, namespace?: string) => ({

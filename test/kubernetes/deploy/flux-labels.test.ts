@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { editSettings } from '../../cluster/lab/settings.ts';
-import { ApiServer } from '../lab/api-server.ts';
+import type { ApiAdmin } from '../lab/api-admin.ts';
+import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // Kustomize adds `commonLabels` to the selectors of Services, but cannot add them to the pods of a HelmRelease.
 
@@ -23,15 +24,12 @@ interface Manifest {
   };
 }
 
-let server: ApiServer;
+let server: ApiAdmin;
 const folder = mkdtempSync(join(tmpdir(), 'muster-flux-labels-'));
 beforeAll(async () => {
-  server = await ApiServer.start();
+  server = await sharedApiServer();
 });
-afterAll(async () => {
-  await server.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
 const run = async (script: string) =>
@@ -49,23 +47,23 @@ async function reconcile(): Promise<readonly Manifest[]> {
   const stored = await run(`
     kubectl apply --server-side --filename objects.yaml >&2
     helm template web ${resolve('test/cluster/lab/web-chart')} --set deploymentLabels.app=web > chart.yaml
-    kubectl kustomize | kubectl -n shop apply --server-side --filename - >&2
-    kubectl -n shop get deployment web --output json |
+    kubectl kustomize | kubectl apply --server-side --filename - >&2
+    kubectl get deployment web --output json |
       jq '.spec.template | .apiVersion = "v1" | .kind = "Pod" | .metadata.generateName = "web-"' |
-      kubectl -n shop create --filename - >&2
-    kubectl -n shop get services --selector team=shop --output json`);
+      kubectl create --filename - >&2
+    kubectl get services --selector team=shop --output json`);
   return (JSON.parse(stored) as { items: Manifest[] }).items;
 }
 
 async function podsSelectedBy({ spec }: Manifest): Promise<number> {
   const selector = Object.entries(spec.selector).map((pair) => pair.join('='));
-  const pods = await server.get(`/api/v1/namespaces/shop/pods?labelSelector=${encodeURIComponent(selector.join())}`);
+  const query = `labelSelector=${encodeURIComponent(selector.join())}`;
+  const pods = await server.get(`/api/v1/namespaces/${server.namespace}/pods?${query}`);
   return (JSON.parse(pods) as { items: object[] }).items.length;
 }
 
 test("commonLabels beside a HelmRelease: the preflight names the cause, and the guide's line mends the Services in place", async () => {
   await run(`
-    kubectl create namespace shop; kubectl -n shop create serviceaccount default
     mkdir -p ${CLUSTER} apps/web/muster
     cp -R ${resolve('deploy/sidecar')}/. apps/web/muster`);
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } };
@@ -75,7 +73,7 @@ test("commonLabels beside a HelmRelease: the preflight names the cause, and the 
       text.replace('siblings]', 'siblings, ../muster/readers]'),
     );
   followGuide();
-  const own = { namespace: 'shop', resources: ['server.yaml'], commonLabels: { team: 'shop' } };
+  const own = { namespace: server.namespace, resources: ['server.yaml'], commonLabels: { team: 'shop' } };
   write(`${CLUSTER}/kustomization.yaml`, stringify({ ...own, components: COMPONENTS }));
   const before = await reconcile();
   expect(await Promise.all(before.map(podsSelectedBy))).toEqual([0, 0, 0]);

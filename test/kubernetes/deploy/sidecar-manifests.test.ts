@@ -2,12 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { codeBlock, codeBlocks, sidecarExample } from '../../cluster/lab/manual.ts';
 import { editSettings, mergeBlock } from '../../cluster/lab/settings.ts';
-import { ApiServer } from '../lab/api-server.ts';
+import type { ApiAdmin } from '../lab/api-admin.ts';
 import { REPEATING_POD } from '../lab/repeating-pod.ts';
+import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
 
@@ -25,7 +26,7 @@ interface Manifest {
   readonly spec?: { readonly postRenderers?: readonly { readonly kustomize: object }[] };
 }
 
-let server: ApiServer;
+let server: ApiAdmin;
 let folder: string;
 
 async function run(script: string): Promise<string> {
@@ -62,10 +63,10 @@ async function repeatEntries(): Promise<void> {
 }
 
 beforeAll(async () => {
-  server = await ApiServer.start();
+  server = await sharedApiServer();
+  // The namespaces that the docs name belong to this file.
   for (const name of ['shop', 'renamed', 'patched', 'broad']) await server.run('kubectl', 'create', 'namespace', name);
 });
-afterAll(async () => server.stop());
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
   await run(`

@@ -8,7 +8,8 @@ import { parse, stringify } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
-import { ApiServer } from '../lab/api-server.ts';
+import type { ApiAdmin } from '../lab/api-admin.ts';
+import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // What Prometheus discovers in a pod with the sidecar.
 
@@ -21,15 +22,12 @@ interface Job {
   readonly relabel_configs: readonly object[];
 }
 
-let server: ApiServer;
+let server: ApiAdmin;
 const folder = mkdtempSync(join(tmpdir(), 'muster-targets-'));
 beforeAll(async () => {
-  server = await ApiServer.start();
+  server = await sharedApiServer();
 });
-afterAll(async () => {
-  await server.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const write = (name: string, content: object) => writeFileSync(join(folder, name), stringify(content));
 const run = async (script: string) => (await server.run('bash', '-ec', `cd ${folder}\n${script}`)).stdout;
@@ -45,19 +43,17 @@ async function createPod(): Promise<void> {
   symlinkSync(resolve('deploy/sidecar'), join(folder, 'muster'));
   const components = ['muster', 'muster/siblings', 'muster/readers'];
   write('kustomization.yaml', { resources: ['server.yaml'], components });
-  const addresses = [{ ip: IP, targetRef: { kind: 'Pod', name: 'web', namespace: 'shop' } }];
+  const addresses = [{ ip: IP, targetRef: { kind: 'Pod', name: 'web', namespace: server.namespace } }];
   const subsets = [{ addresses, ports: [{ port: 8080 }] }];
   write('endpoints.yaml', { apiVersion: 'v1', kind: 'Endpoints', metadata: { name: 'web' }, subsets });
   await run(`
-    kubectl create namespace shop
-    kubectl -n shop create serviceaccount default
     kubectl kustomize | kubectl create --dry-run=client --filename - --output json |
       jq 'select(.kind == "Deployment").spec.template | .apiVersion = "v1" | .kind = "Pod" | .metadata.name = "web"' |
-      kubectl -n shop create --filename -
-    kubectl -n shop patch pod web --subresource status --patch 'status: { podIP: ${IP}, podIPs: [{ ip: ${IP} }] }'
-    kubectl -n shop create service clusterip web --tcp 8080
-    kubectl -n shop annotate service web prometheus.io/scrape=true
-    kubectl -n shop create --filename endpoints.yaml`);
+      kubectl create --filename -
+    kubectl patch pod web --subresource status --patch 'status: { podIP: ${IP}, podIPs: [{ ip: ${IP} }] }'
+    kubectl create service clusterip web --tcp 8080
+    kubectl annotate service web prometheus.io/scrape=true
+    kubectl create --filename endpoints.yaml`);
 }
 
 /** The usual job for annotated pods or Services. Without `prometheus.io/port`, it keeps every port. */
@@ -74,11 +70,11 @@ function annotatedJob(role: string, annotated: string): Job {
 async function targetsOf(jobs: readonly Job[]): Promise<readonly string[]> {
   const [port] = await reservePorts(1);
   const address = `127.0.0.1:${port}`;
-  const kubeconfig = (await run('echo "$KUBECONFIG"')).trim();
+  const here = { kubeconfig_file: server.kubeconfig, namespaces: { names: [server.namespace] } };
   write('prometheus.yaml', {
     scrape_configs: jobs.map((job) => ({
       ...job,
-      kubernetes_sd_configs: job.kubernetes_sd_configs.map((each) => ({ ...each, kubeconfig_file: kubeconfig })),
+      kubernetes_sd_configs: job.kubernetes_sd_configs.map((each) => ({ ...each, ...here })),
       // The pod's address is made up, so Prometheus scrapes itself instead.
       relabel_configs: [
         ...job.relabel_configs,

@@ -1,19 +1,15 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
-import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { eventually } from '../../helpers/general/eventually.ts';
-import { responseOf } from '../../helpers/general/http-messages.ts';
-import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import { ADMIN_TOKEN, ApiAdmin } from './api-admin.ts';
 
 const run = promisify(execFile);
 const READY_MS = 240_000;
-const TOKEN = 'secret';
 
 /** An event of the audit log. */
 interface AuditEvent {
@@ -41,14 +37,11 @@ const AUDIT_POLICY = {
 };
 
 /** A real API server, with its default admission, without nodes. */
-export class ApiServer {
-  readonly url: string;
-  readonly #folder: string;
+export class ApiServer extends ApiAdmin {
   readonly #processes: ChildProcess[];
 
   private constructor(url: string, folder: string, processes: ChildProcess[]) {
-    this.url = url;
-    this.#folder = folder;
+    super(url, folder, 'muster');
     this.#processes = processes;
   }
 
@@ -70,8 +63,7 @@ export class ApiServer {
     const url = `https://${host}:${port}`;
     const key = join(folder, 'service-accounts.key');
     await run('openssl', ['genrsa', '-out', key, '2048']);
-    await writeFile(join(folder, 'tokens.csv'), `${TOKEN},admin,1,system:masters\n`);
-    await writeFile(join(folder, 'kubeconfig'), kubeconfig(url));
+    await writeFile(join(folder, 'tokens.csv'), `${ADMIN_TOKEN},admin,1,system:masters\n`);
     const auditFlags = { 'audit-policy-file': join(folder, 'audit.json'), 'audit-log-path': join(folder, 'audit.log') };
     if (audit) await writeFile(auditFlags['audit-policy-file'], JSON.stringify(audit === true ? AUDIT_POLICY : audit));
     const processes = [
@@ -98,7 +90,7 @@ export class ApiServer {
       }),
     ];
     const server = new ApiServer(url, folder, processes);
-    await server.#ready().catch(async (error: unknown) => {
+    await Promise.all([server.writeKubeconfig(), server.#ready()]).catch(async (error: unknown) => {
       // No caller has the server yet, so it would outlive the tests.
       await server.stop();
       throw error;
@@ -106,32 +98,10 @@ export class ApiServer {
     return server;
   }
 
-  /** The certificate authority, which a controller would publish as `kube-root-ca.crt`. */
-  get authority(): string {
-    return join(this.#folder, 'apiserver.crt');
-  }
-
   /** The audit log so far. An event may be written just after its response, so poll for it. */
   async auditEvents(): Promise<readonly AuditEvent[]> {
-    const lines = (await readFile(join(this.#folder, 'audit.log'), 'utf8')).split('\n');
+    const lines = (await readFile(join(this.folder, 'audit.log'), 'utf8')).split('\n');
     return lines.slice(0, -1).map((line) => JSON.parse(line) as AuditEvent);
-  }
-
-  /** The body of the response to an administrator. Poll with this: a start of kubectl costs far more. */
-  async get(path: string): Promise<string> {
-    const headers = { authorization: `Bearer ${TOKEN}` };
-    const signal = AbortSignal.timeout(HANG_MS);
-    const request = get(this.url + path, { headers, rejectUnauthorized: false, agent: false, signal });
-    const response = await responseOf(request);
-    return text(response);
-  }
-
-  /** Runs `kubectl` or `helm` with the rights of an administrator. */
-  async run(
-    command: string,
-    ...args: readonly string[]
-  ): Promise<{ readonly stdout: string; readonly stderr: string }> {
-    return run(command, args, { env: { ...process.env, KUBECONFIG: join(this.#folder, 'kubeconfig') } });
   }
 
   /**
@@ -142,24 +112,24 @@ export class ApiServer {
    */
   async startControllers(...further: readonly string[]): Promise<void> {
     const flags = {
-      kubeconfig: join(this.#folder, 'kubeconfig'),
+      kubeconfig: this.kubeconfig,
       controllers: ['garbage-collector-controller', 'clusterrole-aggregation-controller', ...further].join(),
-      'service-account-private-key-file': join(this.#folder, 'service-accounts.key'),
+      'service-account-private-key-file': join(this.folder, 'service-accounts.key'),
       'leader-elect': 'false',
       'secure-port': '0',
     };
-    this.#processes.push(await start(this.#folder, 'kube-controller-manager', flags));
+    this.#processes.push(await start(this.folder, 'kube-controller-manager', flags));
   }
 
   /** Restarts the API server and the controllers with a new key for the tokens of service accounts. */
   async rotateSigningKey(): Promise<void> {
     const previous = this.#processes.splice(1);
     for (const child of previous.toReversed()) await end(child);
-    await run('openssl', ['genrsa', '-out', join(this.#folder, 'service-accounts.key'), '2048']);
+    await run('openssl', ['genrsa', '-out', join(this.folder, 'service-accounts.key'), '2048']);
     for (const { spawnargs } of previous) {
       const [program = '', ...args] = spawnargs.slice(2);
       const flags = args.map((arg) => arg.slice(2).split(/=(.*)/, 2) as [string, string]);
-      this.#processes.push(await start(this.#folder, program, Object.fromEntries(flags)));
+      this.#processes.push(await start(this.folder, program, Object.fromEntries(flags)));
       await this.#ready();
     }
   }
@@ -172,7 +142,7 @@ export class ApiServer {
 
   async stop(): Promise<void> {
     for (const child of this.#processes.toReversed()) await end(child);
-    await rm(this.#folder, { recursive: true });
+    await rm(this.folder, { recursive: true });
   }
 
   async #ready(): Promise<void> {
@@ -185,7 +155,7 @@ export class ApiServer {
     });
     const program = ended()?.spawnargs[2];
     if (program === undefined) return;
-    const log = await readFile(join(this.#folder, `${program}.log`), 'utf8');
+    const log = await readFile(join(this.folder, `${program}.log`), 'utf8');
     throw new Error(`${program} has ended: ${log.slice(-2_000)}`);
   }
 }
@@ -206,14 +176,4 @@ async function end(child: ChildProcess): Promise<void> {
   const ended = once(child, 'exit');
   child.kill('SIGKILL');
   await ended;
-}
-
-/** kubectl reads JSON too. */
-function kubeconfig(server: string): string {
-  return JSON.stringify({
-    clusters: [{ name: 'test', cluster: { server, 'insecure-skip-tls-verify': true } }],
-    users: [{ name: 'admin', user: { token: TOKEN } }],
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin', namespace: 'muster' } }],
-    'current-context': 'test',
-  });
 }

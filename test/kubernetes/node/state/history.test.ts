@@ -1,22 +1,22 @@
 import { randomBytes } from 'node:crypto';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { decodeHistory } from '../../../../src/agent/history/stored-history.ts';
 import { DAY_MS } from '../../../../src/base/duration.ts';
 import { OUTAGES_PATH, SERVICES_PATH } from '../../../../src/memberlist/json/paths.ts';
 import { OUTAGES } from '../../../../src/memberlist/json/response-shapes.ts';
 import type { AgentProcess } from '../../../helpers/agent/agent-process.ts';
 import { buildRelease, lastRelease, RELEASE_BUILD_MS } from '../../../helpers/released/release.ts';
-import { ApiServer } from '../../lab/api-server.ts';
+import type { ApiAdmin } from '../../lab/api-admin.ts';
+import { sharedApiServer } from '../../lab/shared-api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';
 import { type StoredSecret, SYNC_MS } from './stored-secret.ts';
 
 const PATIENTLY = { timeout: SYNC_MS, interval: 200 };
 
-let api: ApiServer;
+let api: ApiAdmin;
 beforeAll(async () => {
-  [api] = await Promise.all([ApiServer.start(), buildRelease(lastRelease())]);
+  [api] = await Promise.all([sharedApiServer(), buildRelease(lastRelease())]);
 }, RELEASE_BUILD_MS);
-afterAll(async () => api.stop());
 
 async function outagesAt(pod: AgentProcess, id: string) {
   return OUTAGES.parse(await (await pod.get(`${OUTAGES_PATH}?id=${id}`)).json()).members[0]?.outages;

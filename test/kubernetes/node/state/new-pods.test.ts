@@ -1,20 +1,20 @@
 import { rename } from 'node:fs/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { DAY_MS } from '../../../../src/base/duration.ts';
 import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../../helpers/agent/agent-process.ts';
 import { eventually } from '../../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
 import { runMuster } from '../../../helpers/general/program.ts';
-import { ApiServer } from '../../lab/api-server.ts';
+import type { ApiAdmin } from '../../lab/api-admin.ts';
+import { sharedApiServer } from '../../lab/shared-api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';
 import { SYNC_MS } from './stored-secret.ts';
 
 const PATIENTLY = { timeout: SYNC_MS, interval: 200 };
-let api: ApiServer;
+let api: ApiAdmin;
 beforeAll(async () => {
-  api = await ApiServer.start();
+  api = await sharedApiServer();
 });
-afterAll(async () => api.stop());
 
 const readiness = async (pod: AgentProcess): Promise<string> => (await pod.get('/readyz')).text();
 

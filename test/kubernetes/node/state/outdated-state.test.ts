@@ -1,14 +1,14 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { allHealthy } from '../../../helpers/agent/agent-process.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
-import { ApiServer } from '../../lab/api-server.ts';
+import type { ApiAdmin } from '../../lab/api-admin.ts';
+import { sharedApiServer } from '../../lab/shared-api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';
 
-let api: ApiServer;
+let api: ApiAdmin;
 beforeAll(async () => {
-  api = await ApiServer.start();
+  api = await sharedApiServer();
 });
-afterAll(async () => api.stop());
 
 test.each(['remove', 'revoke'])('state: one from before muster %s does not bring the cluster back', async (command) => {
   const mesh = await SidecarMesh.of(api, 'us', 'ap', 'other');

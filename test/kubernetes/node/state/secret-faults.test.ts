@@ -1,6 +1,6 @@
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeId, unixMillis, type Version } from '../../../../src/base/brands.ts';
 import { DAY_MS, HOUR_MS } from '../../../../src/base/duration.ts';
 import { revocationContent, revocationsOf } from '../../../../src/directives/revocation.ts';
@@ -20,7 +20,8 @@ import {
   makeNodeCertificate,
   parsed,
 } from '../../../helpers/platform/certificates.ts';
-import { ApiServer } from '../../lab/api-server.ts';
+import type { ApiAdmin } from '../../lab/api-admin.ts';
+import { sharedApiServer } from '../../lab/shared-api-server.ts';
 import { NAME, StoredSecret, SYNC_MS } from './stored-secret.ts';
 
 const PATIENTLY = { timeout: SYNC_MS };
@@ -28,7 +29,7 @@ const author = new PolicyAuthor();
 const revocation = (id: string, by = author) =>
   by.sign(id, { kind: 'revocation', content: revocationContent({ revoked: true }) });
 
-let api: ApiServer;
+let api: ApiAdmin;
 let ca: Issued;
 let own: Issued;
 /** Nothing listens there. */
@@ -45,11 +46,10 @@ const certify = async (id: string) =>
 const clock = () => ({ ...systemClock(), wall: unixMillis(Date.now() + clockAhead) });
 
 beforeAll(async () => {
-  [api, ca] = await Promise.all([ApiServer.start(), makeCa()]);
+  [api, ca] = await Promise.all([sharedApiServer(), makeCa()]);
   own = await certify('us');
   nowhere = `127.0.0.1:${(await reservePorts(1))[0]}`;
 });
-afterAll(async () => api.stop());
 beforeEach(async () => {
   clockAhead = 0;
   secret = await StoredSecret.create(api);

@@ -10,7 +10,7 @@ import { reservePorts } from '../../../helpers/general/ports.ts';
 import { type Finished, runMuster } from '../../../helpers/general/program.ts';
 import { Balancer } from '../../../helpers/node/balancer.ts';
 import { programOf } from '../../../helpers/released/release.ts';
-import type { ApiServer } from '../../lab/api-server.ts';
+import type { ApiAdmin } from '../../lab/api-admin.ts';
 import { StoredSecret } from './stored-secret.ts';
 
 interface Cluster {
@@ -26,19 +26,19 @@ export class SidecarMesh {
   readonly failing = new Set<string>();
   /** The release that new pods run. */
   build = 'today';
-  readonly #api: ApiServer;
+  readonly #api: ApiAdmin;
   readonly #clusters = new Map<string, Cluster>();
   readonly #server = createServer(({ url = '' }, response) =>
     response.writeHead(this.failing.has(url.slice(1)) ? 503 : 200).end(),
   );
 
-  private constructor(api: ApiServer, files: InvitedMesh) {
+  private constructor(api: ApiAdmin, files: InvitedMesh) {
     this.#api = api;
     this.files = files;
   }
 
   /** A cluster's file names only those before it. */
-  static async of(api: ApiServer, ...ids: readonly string[]): Promise<SidecarMesh> {
+  static async of(api: ApiAdmin, ...ids: readonly string[]): Promise<SidecarMesh> {
     const mesh = new SidecarMesh(api, await InvitedMesh.init({}));
     await once(mesh.#server.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => void mesh.#server.close());

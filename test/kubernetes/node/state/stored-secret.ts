@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { decodeState, type StoredState } from '../../../../src/node/snapshot/stored-state.ts';
 import { eventually } from '../../../helpers/general/eventually.ts';
-import type { ApiServer } from '../../lab/api-server.ts';
+import type { ApiAdmin } from '../../lab/api-admin.ts';
 
 export const NAME = 'muster-agent-state';
 /** An agent looks at its Secret once a minute, and writes members at most as often. */
@@ -18,18 +18,18 @@ export class StoredSecret {
   /** What becomes of new connections. */
   way: 'open' | 'down' | 'silent' = 'open';
   readonly tokenFile: string;
-  readonly #api: ApiServer;
+  readonly #api: ApiAdmin;
   readonly #folder: string;
   readonly #namespace = randomUUID();
   readonly #front = createServer((socket) => this.#forward(socket));
 
-  private constructor(api: ApiServer, folder: string) {
+  private constructor(api: ApiAdmin, folder: string) {
     this.#api = api;
     this.#folder = folder;
     this.tokenFile = join(folder, 'token');
   }
 
-  static async create(api: ApiServer): Promise<StoredSecret> {
+  static async create(api: ApiAdmin): Promise<StoredSecret> {
     const folder = await mkdtemp(join(tmpdir(), 'muster-state-'));
     const secret = new StoredSecret(api, folder);
     await once(secret.#front.listen(0, '127.0.0.1'), 'listening');
