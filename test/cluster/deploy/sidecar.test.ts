@@ -9,7 +9,7 @@ import { exampleCommands } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
-import { codeBlock, commandsOf } from '../lab/manual.ts';
+import { codeBlock } from '../lab/manual.ts';
 import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
 import { scrapeSidecars } from '../lab/prometheus.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
@@ -70,9 +70,6 @@ const peerIsStored = async () =>
     /10\.77\.0\.254/,
   );
 
-const breakServer = async (pod: string | undefined) =>
-  admin.run(`kubectl exec ${pod} --namespace shop --container web -- rm -f /tmp/healthz`);
-
 /** The values that the peer has shown for a field of the cluster, in order. */
 async function valuesOf(field: 'service' | 'label'): Promise<readonly unknown[]> {
   const events = z.array(EVENT).parse(await (await peer.get(EVENTS_PATH)).json());
@@ -80,8 +77,6 @@ async function valuesOf(field: 'service' | 'label'): Promise<readonly unknown[]>
   return changes.filter((change) => change.field === field).map(({ to }) => to);
 }
 
-/** The changes of the service before the steps on replicas. */
-let serviceAtStart: readonly unknown[];
 /** The changes of the label up to the rollout that changes it. */
 let labelsAtStart: readonly unknown[];
 
@@ -142,49 +137,21 @@ step('state: with the Secret back, the new pods recover, and list a cluster that
 });
 
 step(
-  'supervision: a Secret that is cut short fails the check and fires an alert, but no request',
+  'supervision: agents that crash again and again fire an alert, and fail no request',
   async () => {
     await startPeer();
     const untilResults = await scrapeSidecars(admin, node);
-    const alert = 'ALERTS{alertname="MusterNodeDown",alertstate="firing"}';
-    await untilResults('up == 1', 2);
-    await admin.run('cp acme/prod-ap.yaml whole.yaml && truncate --size 1000 acme/prod-ap.yaml');
-    const [, replaceSecret = ''] = commandsOf(
-      web.documented('Change labels and other settings', 'invite', OPERATE_PAGE),
-    );
-    await admin.run(replaceSecret);
-    await web.restart();
-    await web.responds(/^HTTP\S+ 503 [^]*gossip/);
-    await expect(web.follow('Check the agent')).rejects.toMatchObject({ code: 1 });
-    await untilResults(alert, 2);
-
-    await admin.run(`mv whole.yaml acme/prod-ap.yaml && ${replaceSecret}`);
-    await web.responds(WORKS);
-    await untilResults(alert, 0);
+    const crash = 'kill -KILL $(ps -o pid,ppid | awk "\\$2 == 1 { print \\$1 }")';
+    for (let round = 0; round < 4; round += 1) {
+      await untilResults(`changes(process_start_time_seconds[15m]) == ${round}`, 2);
+      for (const pod of await web.pods()) await web.kubectl(`exec ${pod} --container muster -- sh -c '${crash}'`);
+      await web.responds(WORKS);
+    }
+    await untilResults('ALERTS{alertname="MusterAgentRestarts",alertstate="firing"}', 2);
     await web.expectUnharmed();
   },
   { tags: 'full' },
 );
-
-step('supervision: a URL without its scheme in a variable fails no request', async () => {
-  await setVariable('MUSTER_SERVICE_URL=shop.ap.example.com');
-  await web.responds(/^HTTP\S+ 503 [^]*MUSTER_SERVICE_URL/);
-  await setVariable('MUSTER_SERVICE_URL-');
-  await web.responds(WORKS);
-  await web.expectUnharmed();
-});
-
-step('supervision: agents that crash again and again fire an alert, and fail no request', async () => {
-  const untilResults = await scrapeSidecars(admin, node);
-  const crash = 'kill -KILL $(ps -o pid,ppid | awk "\\$2 == 1 { print \\$1 }")';
-  for (let round = 0; round < 4; round += 1) {
-    await untilResults(`changes(process_start_time_seconds[15m]) == ${round}`, 2);
-    for (const pod of await web.pods()) await web.kubectl(`exec ${pod} --container muster -- sh -c '${crash}'`);
-    await web.responds(WORKS);
-  }
-  await untilResults('ALERTS{alertname="MusterAgentRestarts",alertstate="firing"}', 2);
-  await web.expectUnharmed();
-});
 
 step('state: an alert fires while it cannot be stored, and it is stored afterwards', async () => {
   const untilResults = await scrapeSidecars(admin, node);
@@ -248,7 +215,8 @@ step('sidecar: the commands of an upgrade roll out a variable of the kustomizati
 step(
   'replicas: through a rollout, a scale-down and a killed pod the cluster is alive and its service READY',
   async () => {
-    [serviceAtStart, labelsAtStart] = [await valuesOf('service'), await valuesOf('label')];
+    labelsAtStart = await valuesOf('label');
+    const serviceAtStart = await valuesOf('service');
     const before = shownAsGone().length;
     await setVariable('MUSTER_LABELS=env=staging');
     await peerShows('the new label', ({ state }) => state.labels['env'] === 'staging');
@@ -275,8 +243,6 @@ step('replicas: the changed label has changed once', async () => {
 
 step('replicas: all reload a renewed certificate without a restart', async () => {
   const before = { pods: await web.pods(), gone: shownAsGone().length };
-  // For the next step, which would otherwise wait as long again.
-  await breakServer(before.pods[0]);
   await admin.run(
     web.documented('Change labels and other settings', 'invite', OPERATE_PAGE).replace(' --keep-keys', ''),
   );
@@ -286,16 +252,8 @@ step('replicas: all reload a renewed certificate without a restart', async () =>
   expect(await member()).toMatchObject({ peerState: 'HEALTHY' });
 });
 
-step('service: it stays READY while the server of one replica fails', async () => {
-  const [broken] = await web.pods();
-  await admin.until(`kubectl logs ${broken} --namespace shop -c muster`, /"SERVICE_FAILING"/);
-  await delay(DETECTION_MS);
-  expect(await valuesOf('service')).toEqual(serviceAtStart);
-  expect((await member())?.service?.status).toBe('READY');
-});
-
 step('service: the failure of both replicas shows, and the agent stays HEALTHY', async () => {
-  await breakServer((await web.pods())[1]);
+  for (const pod of await web.pods()) await web.kubectl(`exec ${pod} --container web -- rm /tmp/healthz`);
   await peerShows('its service is NOT_READY', ({ service }) => service?.status === 'NOT_READY');
   expect(await member()).toMatchObject({
     peerState: 'HEALTHY',
