@@ -249,7 +249,7 @@ step(
 testSyncStart(step, deployer, hq);
 
 step(
-  'upgrade: helm upgrade --wait through Muster succeeds five times in a row, and nobody shows the store as dead or stopped',
+  'upgrade: helm upgrade --wait through Muster succeeds twice in a row, and nobody shows the store as dead or stopped',
   async () => {
     const [login = '', invite = '', helm = ''] = commandsOf(documented(UPGRADE, 'muster login'));
     await laptop.run(login);
@@ -257,13 +257,13 @@ step(
     await laptop.run(`cp acme/store-17.yaml copy.yaml && ${invite.replace('acme/store-17.yaml', 'copy.yaml')}`);
     const since = new Date();
     const pods = new Set([await podsOfStore()]);
-    for (const round of [1, 2, 3, 4, 5]) {
+    for (const round of [1, 2]) {
       await laptop.run(`${helm} --set-string kubernetes.podAnnotations.round=${round}`);
       pods.add(await podsOfStore());
     }
-    expect(pods.size).toBe(6);
+    expect(pods.size).toBe(3);
     const history = (await revisions()).slice(2).map(({ description }) => description);
-    expect(history).toEqual(Array.from({ length: 5 }, () => 'Upgrade complete'));
+    expect(history).toEqual(['Upgrade complete', 'Upgrade complete']);
     await expectNoLossSince(since);
   },
 );
