@@ -4,7 +4,7 @@ import { version } from '../../../src/platform/process/version.ts';
 import { Node } from '../lab/node.ts';
 import { Terminal } from '../lab/terminal.ts';
 
-// Not eu, where chart.test.ts lists all objects of Muster.
+// Not eu, where quick-start.test.ts lists all objects of Muster.
 const node = new Node('us');
 const admin = Terminal.open('image').with({ KUBECONFIG: node.kubeconfig });
 /** Kubernetes ignores it, but Docker runs it. */

@@ -4,6 +4,8 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'v
 import { procedure } from '../../helpers/general/procedure.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { type Fleet, testLabels, testRetirement, testTeam, testUpgrades } from '../lab/administration.ts';
+import { testChartGuide } from '../lab/chart-guide.ts';
+import { Installation } from '../lab/installation.ts';
 import { codeBlock, codeBlocks, commandsOf } from '../lab/manual.ts';
 import { Node } from '../lab/node.ts';
 import { editSettings } from '../lab/settings.ts';
@@ -27,6 +29,7 @@ const adminOf = (node: Node) => laptop.at(node).with({ KUBECONFIG: node.kubeconf
 /** In the clusters that remain after store-17 is retired. */
 const everywhere = async (script: string) => Promise.all([hq, store18].map(async (node) => adminOf(node).run(script)));
 const fleet: Fleet = { alice: laptop, bob: Terminal.open('bob'), store: store17, inStore: adminOf(store17), type };
+const prodEu = new Installation(laptop);
 
 beforeAll(async () => {
   await Promise.all(nodes.map(async (node) => node.start()));
@@ -44,6 +47,7 @@ beforeAll(async () => {
 beforeEach(({ onTestFailed }) => {
   onTestFailed(() => {
     for (const node of nodes) process.stderr.write(`${node.describe('muster')}\n`);
+    process.stderr.write(`${prodEu.node.describe(prodEu.namespace)}\n`);
   });
 });
 afterAll(async () => void (await Promise.all(nodes.map(async (node) => node.stop()))));
@@ -170,8 +174,17 @@ step('through a relay, kubectl logs --follow shows new lines', async () => {
   expect(await logs.prints(/second\n/)).toBe('first\nsecond\n');
 });
 
-// chart.test.ts forwards another port of the same laptop meanwhile.
-testStreams(step, laptop, KUBECTL, 7_002);
+testStreams(step, laptop, KUBECTL);
+
+step('kubectl exec ends after its SignIn is deleted, and a new login works', async () => {
+  const exec = laptop.start(`${KUBECTL} exec web -- sh -c 'echo begun; sleep 3600'`);
+  await exec.prints(/begun/);
+  await adminOf(store17).run('kubectl delete signins --all --namespace muster');
+  await exec.ended;
+  await expect(laptop.run(`${KUBECTL} get pods`)).rejects.toThrow(/has ended/);
+  await laptop.run('muster login');
+  expect(await laptop.run(`${KUBECTL} exec web -- hostname`)).toBe('web\n');
+});
 
 testLabels(step, fleet);
 
@@ -245,3 +258,5 @@ step('quick start: a fourth cluster gets the policy from the others', async () =
   expect(await laptop.run('muster login')).toMatch(/^store-19 +alice +muster-view /m);
   expect(await laptop.run('kubectl --context store-19 get nodes --output name')).toBe('node/s18\n');
 });
+
+testChartGuide(step, prodEu, laptop);

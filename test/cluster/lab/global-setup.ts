@@ -4,5 +4,5 @@ import { Node } from './node.ts';
 export default async function startNodes(): Promise<void> {
   const names = (process.env['LAB_NODES'] ?? 'eu us').split(' ');
   // k3s, RKE2 and Talos refuse anonymous requests too.
-  await Promise.all(names.map(async (name) => new Node(name).start(`--anonymous-auth=${name !== 'us'}`)));
+  await Promise.all(names.map(async (name) => new Node(name).start('--anonymous-auth=false')));
 }

@@ -1,7 +1,7 @@
 import type { MemberJson } from '../../helpers/agent/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { codeBlock } from './manual.ts';
-import type { Node } from './node.ts';
+import { Node } from './node.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';
 
 export const INSTALL_PAGE = 'install/chart.md';
@@ -11,33 +11,24 @@ const CHART = 'deploy/helm/muster';
 const MEMBERS = `token=$(cut -d" " -f2 /etc/muster-tokens/tokens 2>/dev/null)
   wget -qO- \${token:+--header "Authorization: Bearer $token"} http://127.0.0.1:8080/api/v1alpha1/memberlist`;
 
-/**
- * The chart on one node. It adapts the commands of docs/install/chart.md, which are for prod-eu in the namespace
- * muster.
- */
+/** The cluster prod-eu of docs/install/chart.md. It adapts the commands of the page to another namespace. */
 export class Installation {
-  readonly node: Node;
-  readonly namespace: string;
+  readonly node = new Node('eu');
+  readonly namespace = 'platform';
+  readonly loadBalancer = '10.77.0.101';
   readonly admin: Terminal;
-  readonly loadBalancer: string;
-  /** The address at which people and other clusters reach the API server. */
-  readonly apiAddress: string;
 
-  constructor(node: Node, namespace: string, terminal: Terminal) {
-    this.node = node;
-    this.namespace = namespace;
-    this.admin = terminal.at(node).with({ KUBECONFIG: node.kubeconfig });
-    [this.loadBalancer, this.apiAddress] =
-      node.name === 'eu' ? ['10.77.0.101', '10.77.0.102'] : ['10.77.0.111', '10.77.0.112'];
-    node.addAddress(`muster.${node.name}.example.com`, this.loadBalancer);
-    node.addAddress(`api.prod-${node.name}.example.com`, this.apiAddress);
+  /** @param terminal the one that has the mesh folder */
+  constructor(terminal: Terminal) {
+    this.admin = terminal.at(this.node).with({ KUBECONFIG: this.node.kubeconfig });
+    this.node.addAddress('muster.eu.example.com', this.loadBalancer);
+    this.node.addAddress('api.prod-eu.example.com', '10.77.0.102');
   }
 
   /** A code block of the page, for this cluster. */
   documented(heading: string, language: 'sh' | 'yaml', containing = ''): string {
-    return codeBlock(heading === 'Let people sign in' ? SIGN_IN_PAGE : INSTALL_PAGE, heading, language, containing)
-      .replaceAll(/(?<=prod-|muster\.)eu/g, this.node.name)
-      .replaceAll(/(?<=namespace )muster/g, this.namespace);
+    const page = heading === 'Let people sign in' ? SIGN_IN_PAGE : INSTALL_PAGE;
+    return codeBlock(page, heading, language, containing).replaceAll(/(?<=namespace )muster/g, this.namespace);
   }
 
   async follow(heading: string, containing = ''): Promise<string> {
@@ -54,7 +45,7 @@ export class Installation {
   #command(values: readonly string[]): string {
     const heading = 'Install the chart';
     const files = values.map((text, index) => {
-      const name = `values-${this.node.name}-${index}.yaml`;
+      const name = `values-${index}.yaml`;
       this.admin.write(name, text);
       return `--values ${name}`;
     });
@@ -82,12 +73,12 @@ export class Installation {
     });
   }
 
-  /** The names of all objects of the cluster that have to do with Muster. */
+  /** The names of all objects that have to do with Muster, but for those of sidecar-guide.test.ts on the same node. */
   async objects(): Promise<readonly string[]> {
     const table = await this.admin.run(`
       kinds=$(kubectl api-resources --verbs list --output name | grep -vE '^(events|componentstatuses|endpoints)($|\\.)' | paste -sd,)
       kubectl get "$kinds" --all-namespaces --no-headers --output custom-columns=:kind,:metadata.namespace,:metadata.name`);
     const rows = table.split('\n').map((row) => row.trim().replaceAll(/ +/g, ' '));
-    return rows.filter((row) => /muster|signin-/.test(row)).toSorted();
+    return rows.filter((row) => /muster|signin-| platform/.test(row) && !row.includes(' guide ')).toSorted();
   }
 }
