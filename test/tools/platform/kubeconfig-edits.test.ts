@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { cp, mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
@@ -113,11 +113,43 @@ test('when Node.js is switched by nvm or upgraded, kubectl keeps working, or pri
   await symlink(join(v2, 'lib/dist/src/cli/main.js'), join(tools, 'muster'));
   expect(await kubectl(v2)).toMatch(/^Bearer ./);
 
-  // Outside the folder of Node.js it needs no script, and kubectl prints the remedy.
+  // A wrapper outside the folder of Node.js needs no script, and kubectl prints the remedy.
+  await rm(join(tools, 'muster'));
+  const wrapper = `#!/bin/sh\nexec node "${join(v2, 'lib/dist/src/cli/main.js')}" "$@"\n`;
+  await writeFile(join(tools, 'muster'), wrapper, { mode: 0o755 });
   await run('muster', signIn, on(v2));
   await rm(join(tools, 'muster'));
   await expect(kubectl(v2)).rejects.toThrow('install it again with "npm install -g", then run "muster login"');
 });
+
+test('kubectl works with an older Node.js first on the PATH, also with a kubeconfig of 0.13.0', async (context) => {
+  const folder = await agentsOf(context).directory();
+  const [tools, current, next] = [join(folder, 'tools'), join(folder, 'current'), join(folder, 'next')];
+  for (const each of [tools, current, next]) await mkdir(each);
+  const older = (await run('scripts/install-node.sh', ['24', join(folder, 'older')])).stdout.trim();
+  await symlink((await run('sh', ['-c', 'command -v kubectl'])).stdout.trim(), join(tools, 'kubectl'));
+  await symlink(resolve('dist/src/cli/main.js'), join(tools, 'muster'));
+  await cp(process.execPath, join(current, 'node'));
+
+  const { server, signIn } = await startServers(folder);
+  const on = (...path: readonly string[]) => ({ env: { HOME: folder, PATH: [...path, tools].join(':') } });
+  const get = ['--insecure-skip-tls-verify', `--server=${server}`, 'get', '--raw', '/'];
+  const kubectl = async (...path: readonly string[]) => (await run('kubectl', get, on(...path))).stdout;
+  await run('muster', signIn, on(current));
+  const kubeconfig = join(folder, '.kube/config');
+  await writeFile(kubeconfig, (await readFile(kubeconfig, 'utf8')).replace(/command: .*/, 'command: muster'));
+  expect(await kubectl(older, current)).toMatch(/^Bearer ./);
+  await expect(kubectl(older)).rejects.toThrow('Node.js 26 or later is needed');
+
+  // After a login in that shell, the right Node.js need not be on the PATH.
+  await run('muster', signIn, on(older, current));
+  expect(await kubectl(older)).toMatch(/^Bearer ./);
+  // An upgrade has moved it, and muster is no longer on the PATH either.
+  await rename(join(current, 'node'), join(next, 'node'));
+  expect(await kubectl(older, next)).toMatch(/^Bearer ./);
+  await rm(join(tools, 'muster'));
+  expect(await kubectl(older, next)).toMatch(/^Bearer ./);
+}, 250_000);
 
 /** Starts an auth server, and an API server that responds with the credentials of a request. */
 async function startServers(folder: string): Promise<{ readonly server: string; readonly signIn: readonly string[] }> {
