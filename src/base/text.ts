@@ -120,7 +120,8 @@ function hexOf(character: string): string {
 /**
  * The candidate that is most similar to the given text, for "did you mean …?".
  *
- * @returns undefined when every candidate differs in more than a third of the characters
+ * @returns undefined when every candidate differs in more than a third of the characters. A domain does not make two
+ *   names similar
  */
 export function nearest(written: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
@@ -130,12 +131,26 @@ export function nearest(written: string, candidates: Iterable<string>): string |
     const edits = distance(written, candidate);
     // Swapped characters are a likelier typo than two wrong ones.
     const winsTie = best !== undefined && edits === least && sortedCharacters(candidate) === sortedCharacters(written);
-    if (edits < least || winsTie) {
+    if ((edits < least || winsTie) && !differApartFromDomain(written, candidate)) {
       least = edits;
       best = candidate;
     }
   }
   return best;
+}
+
+/**
+ * Captures the part of a name that is not its domain, in `NAME@DOMAIN`, `https://ISSUER#ID`, the label key
+ * `DOMAIN/NAME`, and the host `NAME.example.com`.
+ */
+const BESIDE_DOMAIN = [/^([^@]+)@/, /^https?:[^#]+#(.+)/, /^[\w-]+\.[\w.-]+\/(.+)/, /^(.+)\.[\w-]+\.[a-z]+$/];
+
+/** Whether both names have a domain, and the rest of them is not similar. */
+function differApartFromDomain(written: string, candidate: string): boolean {
+  const form = BESIDE_DOMAIN.find((each) => each.test(written) && each.test(candidate));
+  if (form === undefined) return false;
+  const [one = '', other = ''] = [written, candidate].map((name) => form.exec(name)?.[1]);
+  return distance(one, other) > one.length / 3 && sortedCharacters(one) !== sortedCharacters(other);
 }
 
 function sortedCharacters(text: string): string {

@@ -70,4 +70,19 @@ describe('the suggestion for an unknown name', () => {
     expect(nearest('flavour', ['mesh', 'gossip.factor'])).toBeUndefined();
     expect(nearest('', ['mesh'])).toBeUndefined();
   });
+
+  it.each([
+    ['dave@example.com', 'olga@example.com', false],
+    ['dave@exmaple.com', 'olga@example.com', false],
+    ['https://login.example.com#dave', 'https://login.example.com#olga', false],
+    ['eu.example.com', 'us.example.com', false],
+    ['example.com/team', 'example.com/zone', false],
+    ['daev@example.com', 'dave@example.com', true],
+    ['dav@example.com', 'dave@example.com', true],
+    ['dave@exmaple.com', 'dave@example.com', true],
+    ['exmaple.com/team', 'example.com/team', true],
+    ['auht.oidc.issuer', 'auth.oidc.issuer', true],
+  ])('counts no shared domain: %s is similar to %s: %s', (written, candidate, isSimilar) => {
+    expect(nearest(written, [candidate])).toBe(isSimilar ? candidate : undefined);
+  });
 });
