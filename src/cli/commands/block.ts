@@ -27,7 +27,7 @@ Examples:
     .action(lazily(async () => (await import('../policy/block.ts')).runBlock));
   withPublishing(program.command('unblock'))
     .description('let a blocked user sign in again')
-    .argument('<user>', 'name of the user, in any letter case')
+    .argument('<user>', 'name or subject of the user, in any letter case')
     .option('--reason <text>', REASON_HELP)
     .addHelpText(
       'after',

@@ -2,7 +2,7 @@
 
 import { err, ok, type Result } from '../../base/result.ts';
 import { invisibleCharacterIn, quote } from '../../base/text.ts';
-import { BLOCKED_SUBJECT, blockName } from '../../directives/block.ts';
+import { BLOCKED_SUBJECT, blockName, plainName } from '../../directives/block.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { hasPrivateKey } from '../../platform/security/user-key.ts';
 import { blockUser, unblockUser } from '../../sign-in/entry/admin.ts';
@@ -36,8 +36,9 @@ export async function runUnblock(user: string, flags: ReasonFlags): Promise<Exit
 }
 
 function parseName(given: string): Result<string, string> {
-  const name = blockName(given);
-  return NAME.test(name) ? ok(name) : err(`the user must be 1 to 253 printable characters, got ${quote(given)}`);
+  const name = given.trim();
+  if (NAME.test(blockName(plainName(name)))) return ok(name);
+  return err(`the user must be 1 to 253 printable characters, got ${quote(given)}`);
 }
 
 function parseVisibleName(given: string): Result<string, string> {

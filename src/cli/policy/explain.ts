@@ -167,10 +167,10 @@ function* notesOn(explanations: readonly Explanation[]): Generator<string> {
 function* notesOnPerson(
   { oidc, users }: Policy,
   person: Person,
-  { grants, whyNotMore }: Explanation,
+  { username, grants, whyNotMore }: Explanation,
 ): Generator<string> {
   if ('user' in person) {
-    if (users.some(({ name, keys }) => name === person.user && keys.length === 0)) {
+    if (users.some(({ name, keys }) => name === username && keys.length === 0)) {
       yield 'The user has no publicKey, and so cannot sign in.';
     }
     return;

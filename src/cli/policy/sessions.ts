@@ -7,11 +7,12 @@ import { byCause, namesOf } from '../../admin/names.ts';
 import { selects } from '../../base/label-selector.ts';
 import { err, ok } from '../../base/result.ts';
 import { ExplainedError, quote, shortMessage } from '../../base/text.ts';
-import { BlockIndex, blockName, comparableName, namesOfUser } from '../../directives/block.ts';
+import { BlockIndex, blockName } from '../../directives/block.ts';
 import { revokedInReports } from '../../directives/revocation.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
 import {
   type ClusterFilter,
+  isSessionOf,
   type ListedSession,
   listSessions,
   listWithLogin,
@@ -22,8 +23,8 @@ import { attempt, failed, misused, warn } from '../terminal/complain.ts';
 import { documentText } from '../terminal/document.ts';
 import { allValid, parseOutput, parseSelector } from '../terminal/flags.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
-import { renderTable } from '../terminal/table.ts';
 import { asLines } from '../terminal/text.ts';
+import { type SessionRow, sessionsTable } from './sessions-table.ts';
 import { type PolicyFlags, withTarget } from './target.ts';
 import { adminTerminal } from './terminal.ts';
 
@@ -37,8 +38,6 @@ interface SessionsFlags extends Pick<PolicyFlags, 'dir' | 'key' | 'server' | 'ca
   readonly selector?: string | undefined;
   readonly output?: string | undefined;
 }
-
-type Row = ListedSession & { readonly cluster: string };
 
 export async function runSessions(flags: SessionsFlags): Promise<ExitCode> {
   const { mesh, cluster: ids = [] } = flags;
@@ -95,8 +94,8 @@ function show(
   if (lists.size === 0 && ids.length === 0)
     throw new ExplainedError('no cluster with these labels has a sign-in server');
   const isOfUser = (session: ListedSession): boolean =>
-    users.length === 0 || users.some((user) => namesOfUser(session).includes(comparableName(user)));
-  const rowsOf = (cluster: string, listed: readonly ListedSession[]): Row[] =>
+    users.length === 0 || users.some((user) => isSessionOf(session, user));
+  const rowsOf = (cluster: string, listed: readonly ListedSession[]): SessionRow[] =>
     listed.filter(isOfUser).map((each) => Object.assign({ cluster }, each));
   const sessions = [...lists]
     .flatMap(([cluster, list]) => (list.ok ? rowsOf(cluster, list.value.sessions) : []))
@@ -110,16 +109,8 @@ function show(
   });
   const output = standardOutput();
   if (form === 'json' || form === 'yaml') output.write(documentText({ sessions, missing }, form));
-  else if (sessions.length > 0) {
-    output.write(
-      asLines(
-        table(sessions, form === 'wide', {
-          width: form === 'wide' ? undefined : output.size()?.columns,
-          color: output.color,
-        }),
-      ),
-    );
-  } else if (missing.length === 0)
+  else if (sessions.length > 0) output.write(asLines(sessionsTable(sessions, form === 'wide', output)));
+  else if (missing.length === 0)
     warn(
       COMMAND,
       `${users.length === 0 ? 'nobody is' : `${users.map((user) => quote(user)).join(' or ')} is not`} signed in`,
@@ -153,33 +144,6 @@ function warnOfBlocked(lists: SessionLists, blocks: BlockIndex): void {
   }
 }
 
-function orderOf({ username, cluster, since }: Row): string {
+function orderOf({ username, cluster, since }: SessionRow): string {
   return [blockName(username), cluster, since].join('\0');
-}
-
-function table(sessions: readonly Row[], isWide: boolean, options: Parameters<typeof renderTable>[2]): string[] {
-  const hasReasons = sessions.some(({ reason }) => reason !== undefined);
-  const columns = [
-    { title: 'USER', textOf: ({ username }: Row) => username },
-    { title: 'CLUSTER', textOf: ({ cluster }: Row) => cluster },
-    { title: 'ROLES', least: 16, textOf: rolesOf },
-    { title: 'SINCE', textOf: ({ since }: Row) => since },
-    { title: 'UNTIL', isStatus: true, textOf: ({ until }: Row) => until },
-    ...(isWide ? (['source', 'subject', 'id'] as const) : []).map((field) => ({
-      title: field.toUpperCase(),
-      textOf: (row: Row) => row[field],
-    })),
-    ...(hasReasons ? [{ title: 'REASON', least: 12, textOf: ({ reason = '' }: Row) => reason }] : []),
-  ];
-  const rows = sessions.map((row) => columns.map(({ textOf }) => ({ text: textOf(row) })));
-  return renderTable(columns, rows, options);
-}
-
-function rolesOf({ grants, impersonation }: Row): string {
-  const roles = grants.flatMap(({ role, namespaces, isElevated }) =>
-    role === undefined
-      ? []
-      : `${role}${namespaces ? ` in ${namespaces.join(', ')}` : ''}${isElevated ? ' (elevated)' : ''}`,
-  );
-  return [...roles, ...(impersonation === undefined ? [] : [`as ${impersonation.user}`])].join('; ') || '(none)';
 }

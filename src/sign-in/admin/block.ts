@@ -1,29 +1,27 @@
-/** `muster block` and `muster unblock`. */
+/** `muster block`. */
 
 import { askBriefly } from '../../admin/directives/ask-all.ts';
 import { catchUp } from '../../admin/directives/catch-up.ts';
 import { type MeshResult, type MeshTarget, type PolicyContext, withMesh } from '../../admin/directives/context.ts';
 import { askToSend, type Outcome, publish, reaffirm } from '../../admin/directives/publish.ts';
-import { announceReason, isNewReason, warnOfUnusedReason } from '../../admin/directives/reason.ts';
+import { announceReason, isNewReason } from '../../admin/directives/reason.ts';
 import type { AdminInvocation } from '../../admin/invocation.ts';
-import { counted, ExplainedError, nearest, printable, quote } from '../../base/text.ts';
+import { counted, ExplainedError, printable, quote } from '../../base/text.ts';
 import {
   BLOCK_KIND,
   BLOCKED_SUBJECT,
-  type Block,
-  BlockIndex,
   blockContent,
   blockName,
-  comparableName,
+  blockOf,
   idsOfUser,
+  isProviderSubject,
   namesOfUser,
-  readBlock,
-  subjectForms,
+  plainName,
 } from '../../directives/block.ts';
 import { directiveReason } from '../../directives/reason.ts';
-import { parsePublicKey } from '../../platform/security/user-key.ts';
 import type { ListedSession } from '../protocol/listing.ts';
 import { type Mentions, mentionsOf, similarUser } from './named-users.ts';
+import { isNameOfSession, isPublicKey, isSessionOf } from './printed-names.ts';
 import { sessionsAt } from './session-lists.ts';
 
 /** The most subjects that one command takes from the sessions that it finds. Only a cluster that lies reports more. */
@@ -38,29 +36,36 @@ interface Found {
 }
 
 interface BlockRequest {
-  /** The user's name, as `blockName` has normalised it. */
+  /** The user's name or subject, in any form that Muster prints. */
   readonly name: string;
   /** Further subjects or public keys of the user. */
   readonly subjects?: readonly string[];
   readonly reason?: string | undefined;
 }
 
-/** Makes all clusters end the sessions of a user, and refuse new ones. */
+/**
+ * Makes all clusters end the sessions of a user, and refuse new ones. The block gets a plain name and plain subjects,
+ * because a sign-in server knows neither the prefixes nor the sessions of other clusters.
+ */
 export async function blockUser(
   target: MeshTarget,
-  { name, subjects: given = [], reason }: BlockRequest,
+  { name: typed, subjects: given = [], reason }: BlockRequest,
   invocation: AdminInvocation,
 ): Promise<MeshResult<Outcome>> {
+  const name = blockName(plainName(typed));
   return withMesh({ ...target, isUrgent: true }, invocation, async (opened) => {
     const context = await catchUp(opened, BLOCK_KIND, name);
-    const previous = blockOf(context, name);
+    const previous = blockOf(context.directives, name);
     const standing = previous?.blocked === true ? context.directives.get(BLOCK_KIND, name) : undefined;
     // Keep the subjects of an earlier block only while it is in force, so that an unblock can get rid of a wrong
     // subject.
     const kept = previous?.blocked === true ? previous.subjects : [];
     const mentions = mentionsOf(context.directives, name);
-    const named = new Set([...kept, ...given, ...mentions.subjects]);
-    const found = await findSessions(context, name, named);
+    const stated = [...kept, ...given.filter((each) => !isNameOfSession(each))];
+    const plain = stated.map(plainName).filter((each) => addsTo(name, each));
+    const named = new Set([...stated, ...plain, ...subjectsIn(typed), ...mentions.subjects]);
+    const found = await findSessions(context, [typed, ...given], named);
+    requireSessions(kept.length > 0 ? given : [typed, ...given], found);
     const subjects = [...new Set([...named, ...subjectsOf(found, name)])];
     if (standing !== undefined && subjects.length === kept.length && !isNewReason(reason, standing)) {
       context.say(`${printable(name)} is blocked already.`, ...subjectLines(subjects));
@@ -81,75 +86,38 @@ export async function blockUser(
     // Repeat the warning about a likely typo. Otherwise the output would end with "In force", although the intended
     // user can still sign in.
     if (meant !== undefined) {
-      const remedy = `If you meant ${quote(meant)}, block that name and unblock this one`;
+      const remedy = `If you meant ${quote(meant)}, block that name too`;
       context.warn(`the block is for ${quote(name)}, a name that nobody is known to have. ${remedy}`);
     }
     return outcome;
   });
 }
 
-export async function unblockUser(
-  target: MeshTarget,
-  { name: typed, reason }: Omit<BlockRequest, 'subjects'>,
-  invocation: AdminInvocation,
-): Promise<MeshResult<Outcome>> {
-  return withMesh(target, invocation, async (opened) => {
-    const names = [...new BlockIndex(opened.directives).standing.keys()];
-    // Also accept a name that only looks the same, because a stored block may have a name with characters that nobody
-    // can type.
-    const alike = names.find((each) => comparableName(each) === comparableName(typed));
-    const name = names.includes(typed) ? typed : (alike ?? typed);
-    const context = await catchUp(opened, BLOCK_KIND, name);
-    const index = new BlockIndex(context.directives);
-    const previous = blockOf(context, name);
-    const others = [...index.standing].filter(([other]) => other !== name);
-    const aliases = mentionsOf(context.directives, name).subjects;
-    const [byAlias] = index.blocking({ username: name, subject: name, aliases });
-    if (previous?.blocked !== true && byAlias !== undefined) {
-      throw new ExplainedError(
-        `the block of ${quote(byAlias)} has the key or subject of ${quote(name)}: unblock that name`,
-      );
-    }
-    if (previous === undefined) {
-      const meant = nearest(name, new Map(others).keys());
-      const advice =
-        meant === undefined ? '"muster policy status --show blocks" lists who is' : `did you mean ${quote(meant)}?`;
-      throw new ExplainedError(`${quote(name)} is not blocked; ${advice}`);
-    }
-    const own = new Set(previous.subjects.flatMap(subjectForms));
-    const isOfSameUser = ([other, { subjects }]: (typeof others)[number]): boolean =>
-      comparableName(other) === comparableName(name) || subjects.some((subject) => own.has(subject));
-    for (const [other] of others.filter(isOfSameUser)) {
-      context.warn(
-        `the block of ${quote(other)} has the same subject, and keeps this user out until you unblock it too`,
-      );
-    }
-    // If a wrong clock has dated the block in the future, move `since` back to now, or it would go on ending new
-    // logins. Use the later of the two clocks, because too early a time would make old logins valid again.
-    const since = Math.min(previous.since, Math.max(context.localTime(), context.clock.now()));
-    if (!previous.blocked) {
-      const directive = context.directives.get(BLOCK_KIND, name);
-      context.say(`${printable(name)} is not blocked any more.`);
-      if (context.unheard.length === 0) warnOfUnusedReason(context, reason, directive);
-      const again = blockContent({ ...previous, since }, reason ?? (directive && directiveReason(directive)));
-      return reaffirm(context, { kind: BLOCK_KIND, name }, again);
-    }
-    const content = blockContent({ ...previous, blocked: false, since }, announceReason(context, reason));
-    return publish(context, { kind: BLOCK_KIND, name, content }, `Let ${printable(name)} sign in again?`);
-  });
+/** Returns the subjects that the typed name of a user may stand for. */
+function subjectsIn(typed: string): readonly string[] {
+  const plain = plainName(typed);
+  if (isProviderSubject(plain)) return [plain];
+  // What looks like a prefix may be a part of the name of a listed user.
+  return plain === typed ? [] : [typed];
 }
 
-function blockOf({ directives }: PolicyContext, name: string): Block | undefined {
-  const directive = directives.get(BLOCK_KIND, name);
-  return directive && readBlock(directive);
+/** @throws {ExplainedError} if one of the texts names a session that was not found, so that its user is unknown */
+function requireSessions(texts: readonly string[], found: Found): void {
+  const isFound = (text: string): boolean => found.sessions.some((session) => isSessionOf(session, text));
+  if (texts.filter(isNameOfSession).every(isFound)) return;
+  throw new ExplainedError(
+    `no session${inWhich(found)} is listed with this account or id, so nothing was sent. Block the user's subject, which the audit log shows (see docs/sign-in/audit.md)`,
+  );
 }
 
-/**
- * Finds the sessions that have the user's name or one of the subjects. Clusters that are slow to respond are skipped.
- */
-async function findSessions(context: PolicyContext, name: string, subjects: ReadonlySet<string>): Promise<Found> {
+/** Finds the sessions that have one of the names or subjects. Clusters that are slow to respond are skipped. */
+async function findSessions(
+  context: PolicyContext,
+  typed: readonly string[],
+  subjects: ReadonlySet<string>,
+): Promise<Found> {
   const matches = (session: ListedSession): boolean =>
-    namesOfUser(session).includes(name) || idsOfUser(session).some((id) => subjects.has(id));
+    typed.some((each) => isSessionOf(session, each)) || idsOfUser(session).some((id) => subjects.has(id));
   const sessions: ListedSession[] = [];
   const names = new Set<string>();
   const isComplete = await askBriefly(context, async (server) => {
@@ -165,16 +133,21 @@ async function findSessions(context: PolicyContext, name: string, subjects: Read
 
 /**
  * Returns the subjects and public keys of the sessions, for adding to the block. E-mail addresses are left out, because
- * they may be reassigned to somebody else. So is a subject that equals the name, as for listed users and Tailscale
- * users, because the block matches it anyway.
+ * they may be reassigned to somebody else.
  */
 function subjectsOf({ sessions }: Found, name: string): readonly string[] {
   const ids = sessions.flatMap(({ source, subject, aliases = [] }) =>
     source === 'file' ? [subject, ...aliases.filter(isPublicKey)] : [subject],
   );
-  return [...new Set(ids)]
-    .filter((id) => blockName(id) !== name && BLOCKED_SUBJECT.test(id))
-    .slice(0, MAX_FOUND_SUBJECTS);
+  return [...new Set(ids)].filter((id) => addsTo(name, id) && BLOCKED_SUBJECT.test(id)).slice(0, MAX_FOUND_SUBJECTS);
+}
+
+/**
+ * Whether a subject matches more than a block's name does. That of a listed user or a Tailscale user equals the name.
+ * A provider's subject always counts, because a gateway finds a user's tunnels only by its exact spelling.
+ */
+function addsTo(name: string, subject: string): boolean {
+  return blockName(subject) !== name || isProviderSubject(subject);
 }
 
 function unknownUser(name: string, found: Found, { otherClaims }: Mentions, subjects: readonly string[]): string {
@@ -184,13 +157,9 @@ function unknownUser(name: string, found: Found, { otherClaims }: Mentions, subj
     return `${nobody}. The policy has it only as a value of ${quote(claim)}, which a block does not match: give the user's name, e-mail address or subject`;
   }
   const unknown = `${nobody}, or is in the policy: check the spelling, and whether the user has a new name`;
-  return subjects.length > 0
+  return subjects.some((subject) => addsTo(name, plainName(subject)))
     ? unknown
     : `${unknown}. The block has no subject; add --subject so that it also holds after a change of the name`;
-}
-
-function isPublicKey(text: string): boolean {
-  return parsePublicKey(text).ok;
 }
 
 function inWhich({ isComplete }: Found): string {

@@ -46,7 +46,7 @@ export function explainPerson<Cluster extends Place>(
  * blocked.
  */
 function blocksOf(policy: Policy, person: Person, user: Explanation, blocks: BlockIndex) {
-  const keys = 'user' in person ? (policy.users.find(({ name }) => name === person.user)?.keys ?? []) : [];
+  const keys = 'user' in person ? (policy.users.find(({ name }) => name === user.username)?.keys ?? []) : [];
   const isBlocked = (key: string): boolean => blocks.isBlocked({ ...user, aliases: [key] });
   if (!keys.every(isBlocked)) {
     return { blocking: [], keyNotes: keys.filter(isBlocked).map((key) => `The key ${key} is BLOCKED.`) };

@@ -2,10 +2,11 @@
 
 import { policyIn } from '../../admin/directives/contents.ts';
 import { nearest } from '../../base/text.ts';
-import { comparableName } from '../../directives/block.ts';
+import { comparableName, isProviderSubject } from '../../directives/block.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { PERSONAL_CLAIMS } from '../auth/identity/aliases.ts';
 import { parseSignedPolicy } from '../auth/policy/effective-policy.ts';
+import { usersNamed } from '../auth/policy/explain.ts';
 import type { Policy } from '../auth/policy/file.ts';
 
 const NOBODY: Policy = { oidc: undefined, users: [], rules: [] };
@@ -27,7 +28,7 @@ export function mentionsOf(directives: Directives, name: string): Mentions {
   const policy = usablePolicy(directives);
   const { nameClaim, subjectClaim = 'sub' } = policy.oidc ?? {};
   const isName = (text: string): boolean => comparableName(text) === comparableName(name);
-  const users = policy.users.filter((user) => isName(user.name));
+  const users = usersNamed(policy, name);
   const conditions = conditionsOf(policy).filter(({ value }) => isName(value));
   const matched = new Set([...PERSONAL_CLAIMS, nameClaim, subjectClaim]);
   return {
@@ -43,11 +44,13 @@ export function mentionsOf(directives: Directives, name: string): Mentions {
 const letters = (text: string): string => text.split('').toSorted().join('');
 
 /**
- * Guesses which user was meant by an unknown name that has a typo, or lacks the domain of an e-mail address.
+ * Guesses which user was meant by an unknown name that has a typo or a prefix, or lacks the domain of an address.
  *
  * @param signedIn the names of the users who have a session
  */
 export function similarUser(directives: Directives, name: string, signedIn: Iterable<string>): string | undefined {
+  // The ids of different people often differ in only one digit.
+  if (isProviderSubject(name)) return undefined;
   const policy = usablePolicy(directives);
   const claims = new Set([...PERSONAL_CLAIMS, policy.oidc?.nameClaim]);
   const inRules = conditionsOf(policy).flatMap(({ claim, value }) => (claims.has(claim) ? [value] : []));
@@ -55,9 +58,9 @@ export function similarUser(directives: Directives, name: string, signedIn: Iter
   const typed = comparableName(name);
   // Also try names with the same letters in another order. `nearest` counts a swap of two letters as two edits, which
   // is more than it allows for a short name.
-  return (
-    nearest(typed, known) ?? known.find((each) => each.startsWith(`${typed}@`) || letters(each) === letters(typed))
-  );
+  const isMeant = (each: string): boolean =>
+    each.startsWith(`${typed}@`) || typed.endsWith(`:${each}`) || letters(each) === letters(typed);
+  return nearest(typed, known) ?? known.find(isMeant);
 }
 
 function usablePolicy(directives: Directives): Policy {

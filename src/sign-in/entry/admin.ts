@@ -8,9 +8,11 @@ import type * as Apply from '../admin/apply.ts';
 import type * as Block from '../admin/block.ts';
 import type * as Explain from '../admin/explain.ts';
 import type * as Lists from '../admin/session-lists.ts';
+import type * as Unblock from '../admin/unblock.ts';
 import type { Place } from '../auth/policy/file-scope.ts';
 
 export { firstUserFiles } from '../admin/first-user.ts';
+export { isSessionOf } from '../admin/printed-names.ts';
 export type { ClusterFilter, SessionLists } from '../admin/session-lists.ts';
 export type { ExplainedGrant, Explanation, Person } from '../auth/policy/explain.ts';
 export { type Policy, parsePolicy, policySizeProblem } from '../auth/policy/file.ts';
@@ -24,8 +26,8 @@ export const applyPolicy: typeof Apply.applyPolicy = async (...given) =>
 export const blockUser: typeof Block.blockUser = async (...given) =>
   (await import('../admin/block.ts')).blockUser(...given);
 
-export const unblockUser: typeof Block.unblockUser = async (...given) =>
-  (await import('../admin/block.ts')).unblockUser(...given);
+export const unblockUser: typeof Unblock.unblockUser = async (...given) =>
+  (await import('../admin/unblock.ts')).unblockUser(...given);
 
 export const listSessions: typeof Lists.listSessions = async (...given) =>
   (await import('../admin/session-lists.ts')).listSessions(...given);

@@ -166,7 +166,13 @@ test('muster sessions lists an outbound cluster with the policy key, and for aud
   ]);
   expect(table).toMatch(/^USER .*\nalice@example.com +store +edit in shop +\S+Z +\S+Z\n$/);
   const until = expect.any(String);
-  const common = { cluster: 'store', id: expect.any(String), since: expect.any(String), until };
+  const common = {
+    cluster: 'store',
+    id: expect.any(String),
+    account: expect.stringMatching(/^signin-/),
+    since: expect.any(String),
+    until,
+  };
   const grants = [{ role: 'edit', namespaces: ['shop'], until }];
   expect(JSON.parse(json)).toEqual({
     sessions: [

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { runMuster } from '../../helpers/general/program.ts';
 import { lastRelease, programOf } from '../../helpers/released/release.ts';
+import { expectBlockByAuditLog } from '../../helpers/sign-in/printed-names.ts';
 import { CREDENTIAL, EDIT, VIEW, withServer } from '../../helpers/sign-in/token-login.ts';
 
 test('overlap: a used session of the last release is kept, and that release uses the new profile and ends both', async () => {
@@ -26,4 +27,8 @@ test('overlap: at an auth server of the last release, the used session goes on u
   expect(sessions()).toContain(first);
   expect(sessions()).toHaveLength(2);
   await expectLogoutEndsAll();
+});
+
+test('block: a sign-in server of the last release refuses the user of a subject from the audit log', async () => {
+  await expectBlockByAuditLog(await programOf(lastRelease()));
 });

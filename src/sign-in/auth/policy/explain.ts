@@ -1,8 +1,11 @@
 /**
  * Explains which grants a policy gives to a person. It calls the same code as a sign-in, so the two cannot disagree.
  */
+
+import { shortKey } from '../../../base/metadata.ts';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { nearest, quote } from '../../../base/text.ts';
+import { comparableName, plainName } from '../../../directives/block.ts';
 import { HttpError } from '../../../http/middleware/errors.ts';
 import { type Grant, isForSessions } from '../identity/grants.ts';
 import type { Identity } from '../identity/identity.ts';
@@ -45,14 +48,22 @@ export function explain(policy: Policy, person: Person, place: Place): Result<Ex
   return ok({ ...identity.value, grants: grants.map(explained) });
 }
 
+/** Returns the users of a policy who have this name or public key, in any form that Muster prints. */
+export function usersNamed({ users }: Policy, typed: string): Policy['users'] {
+  const forms = new Set([typed, plainName(typed)].map(comparableName));
+  return users.filter(({ name, keys }) =>
+    [name, ...keys, ...keys.map(shortKey)].some((each) => forms.has(comparableName(each))),
+  );
+}
+
 type Identified = Omit<Explanation, 'grants'> & Pick<Identity, 'grants'>;
 
 function identify(policy: Policy, person: Person, place: Place): Result<Identified, string> {
   const access = accessAt(policy, place);
   if ('user' in person) {
-    const user = access.byName.get(person.user);
+    const user = access.byName.get(person.user) ?? access.byName.get(usersNamed(policy, person.user)[0]?.name ?? '');
     if (user !== undefined) return ok({ username: user.name, subject: user.name, grants: allGrantsOf(user, access) });
-    const similar = nearest(person.user, access.byName.keys());
+    const similar = nearest(plainName(person.user), access.byName.keys());
     const advice = similar === undefined ? 'for a person of the provider, give the claims' : `try ${quote(similar)}`;
     return err(`the policy has no user ${quote(person.user)}: ${advice}`);
   }

@@ -6,6 +6,7 @@ import { SESSIONS_PATH } from '../../protocol/paths.ts';
 import { aliasesIn } from '../identity/aliases.ts';
 import { isAuditor } from '../identity/grants.ts';
 import { described } from './description.ts';
+import { accountOf } from './objects.ts';
 import type { Sessions } from './sessions.ts';
 import { loginOf, type SignIn } from './sign-in.ts';
 
@@ -48,5 +49,6 @@ function listed(session: SignIn): ListedSession {
   const user = impersonation && { user: impersonation.user };
   const found = aliasesIn(loginOf(session).claims);
   const aliases = found.length > 0 ? found : undefined;
-  return { id, username, source, subject, aliases, grants: [...grants], impersonation: user, reason, since, until };
+  const names = { id, username, source, subject, aliases, account: accountOf(session) };
+  return { ...names, grants: [...grants], impersonation: user, reason, since, until };
 }

@@ -25,7 +25,7 @@ function explained(person: Person): unknown {
 }
 
 describe('explaining a policy', () => {
-  it.each([{ user: 'deploy-bot' }, { claims: { ...TOKEN, roles: ['dev'] } }])(
+  it.each([{ user: 'deploy-bot' }, { user: 'muster:file:Deploy-Bot' }, { claims: { ...TOKEN, roles: ['dev'] } }])(
     'says how %j gets each grant',
     (person) => {
       expect(explained(person)).toEqual(['4/6 default', '4/7 outranked', '4/8 role', '4/9 reason', '4/10 elsewhere']);

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { describe, expect, it, vi } from 'vitest';
 import { unixMillis } from '../../../../../src/base/brands.ts';
-import { readBlock } from '../../../../../src/directives/block.ts';
+import { plainName, readBlock } from '../../../../../src/directives/block.ts';
 import { CLAIM_RULE } from '../../../../../src/sign-in/auth/identity/claim-rules.ts';
 import { GRANT } from '../../../../../src/sign-in/auth/identity/grants.ts';
 import {
@@ -100,6 +100,10 @@ describe('a block of an alias', () => {
     ['oid-1', []],
     [`${ISSUER}#Oid-1`, []],
     ['other', ['Sub-1']],
+    // As 0.13.0 has signed what was copied from an audit log.
+    [`oidc:${ISSUER}#Oid-1`, []],
+    ['other', [`oidc:${ISSUER}#Oid-1`]],
+    ['muster:asmith', []],
     // As ae4f214 has signed it.
     ['asmith\u200b', []],
   ])('%j with the subjects %j refuses the user and ends the session', async (name, subjects) => {
@@ -129,6 +133,18 @@ describe('a block of an alias', () => {
     const user = { username: 'renamed', subject: 'renamed' };
     expect([sources.blocks.has(user), sources.blocks.has({ ...user, basis })]).toEqual([false, true]);
   });
+});
+
+it.each([
+  [`oidc:${SUBJECT}`, SUBJECT],
+  ['oidc:https://login.example.com#a:file:b@c', 'https://login.example.com#a:file:b@c'],
+  ['my-corp:sso:dave@example.com', 'dave@example.com'],
+  ['muster:tailscale:dave@github', 'dave@github'],
+  ['corp:file:bot', 'bot'],
+  ['profile:bot', 'profile:bot'],
+  ['file:', 'file:'],
+])('the plain name of %s is %s', (printed, plain) => {
+  expect(plainName(printed)).toBe(plain);
 });
 
 describe('an unblock', () => {
