@@ -4,10 +4,11 @@ import { codeBlock } from '../../cluster/lab/manual.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { run } from '../lab/command.ts';
-import { ADMIN, GUIDE, KeycloakSites, SHARED_NAME } from '../lab/keycloak-sites.ts';
+import { ADMIN, GUIDE, KEYCLOAK_START_MS, KeycloakSites, SHARED_NAME } from '../lab/keycloak-sites.ts';
+import type { Host } from '../lab/network.ts';
 
-// Two real Keycloaks share one PostgreSQL, with the settings of the failover guide. Every request passes the failover
-// proxy.
+// Two real Keycloaks share one PostgreSQL, with the settings of the failover guide. Every request of a test passes the
+// failover proxy.
 
 const ORIGIN = `https://${SHARED_NAME}`;
 const PASSWORD = 'first password';
@@ -29,9 +30,24 @@ const REALM = {
 
 let sites: KeycloakSites;
 
-async function post(endpoint: string, form: Record<string, string>, realm = REALM.realm) {
+/** Sends a request with curl. */
+type Send = (path: string, ...options: readonly string[]) => ReturnType<KeycloakSites['call']>;
+
+const throughProxy: Send = async (path, ...options) => sites.call(['curl', `${ORIGIN}${path}`, ...options]);
+
+/**
+ * Keycloak is ready before it has loaded the code for a sign-in or for its admin API, so the first such requests belong
+ * to its start. On a busy machine they outlast the deadline of a request, and could outlast the proxy's timeout too.
+ */
+function atStartOf({ name }: Host): Send {
+  const patiently = ['--max-time', String(KEYCLOAK_START_MS / 1000)];
+  return async (path, ...options) =>
+    sites.call(['curl', `https://shop.${name}.example.com${path}`, ...patiently, ...options]);
+}
+
+async function post(endpoint: string, form: Record<string, string>, realm = REALM.realm, send = throughProxy) {
   const data = String(new URLSearchParams({ client_id: 'app', ...form }));
-  return sites.call(['curl', `${ORIGIN}/realms/${realm}/protocol/openid-connect/${endpoint}`, '--data', data]);
+  return send(`/realms/${realm}/protocol/openid-connect/${endpoint}`, '--data', data);
 }
 
 const signIn = async (username: string, password = PASSWORD) =>
@@ -40,11 +56,18 @@ const refresh = async (TOKEN: string) =>
   sites.call(['sh', '-ec', codeBlock(GUIDE, 'Test a failback', 'sh')], { TOKEN });
 const fieldOf = ({ body }: { body: string }, name: string) => (JSON.parse(body) as Record<string, string>)[name] ?? '';
 
-async function admin(method: string, path: string, body: object) {
-  const tokens = await post('token', { ...ADMIN, grant_type: 'password', client_id: 'admin-cli' }, 'master');
-  const options = ['--oauth2-bearer', fieldOf(tokens, 'access_token'), '--max-time', String(START_MS / 1000)];
-  const url = `${ORIGIN}/admin/realms${path}`;
-  return sites.call(['curl', '--request', method, url, ...options, '--json', JSON.stringify(body)]);
+async function admin(method: string, path: string, body: object, send = throughProxy) {
+  const tokens = await post('token', { ...ADMIN, grant_type: 'password', client_id: 'admin-cli' }, 'master', send);
+  const options = ['--oauth2-bearer', fieldOf(tokens, 'access_token'), '--json', JSON.stringify(body)];
+  return send(`/admin/realms${path}`, '--request', method, ...options);
+}
+
+/** Creates the realm, and has each site serve a sign-in and a request of an administrator. */
+async function finishStart(): Promise<void> {
+  const created = await admin('POST', '', REALM, atStartOf(sites.primary));
+  if (!created.outcome.startsWith('201')) throw new Error(`the realm is refused: ${JSON.stringify(created)}`);
+  const changed = await admin('PUT', '/shop/users/untouched', { enabled: true }, atStartOf(sites.standby));
+  if (!changed.outcome.startsWith('204')) throw new Error(`the standby refuses a change: ${JSON.stringify(changed)}`);
 }
 
 /** Signs in and refreshes at the primary, which may then cache the user and the session. @returns the refresh token */
@@ -88,14 +111,12 @@ beforeAll(async () => {
   sites = new KeycloakSites();
   try {
     await sites.start();
-    await failBack();
-    const { outcome, body } = await admin('POST', '', REALM);
-    if (!outcome.startsWith('201')) throw new Error(`the realm is refused with ${outcome}: ${body}`);
+    await finishStart();
   } catch (error) {
     process.stderr.write(sites.describe());
     throw error;
   }
-}, 10 * START_MS);
+}, 3 * KEYCLOAK_START_MS);
 beforeEach(async ({ onTestFailed }) => {
   onTestFailed(() => void process.stderr.write(sites.describe()));
   await failBack();

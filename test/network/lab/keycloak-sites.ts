@@ -17,6 +17,8 @@ import { failoverContainers } from './proxy-example.ts';
 export const GUIDE = '../examples/failover/README.md';
 export const SHARED_NAME = 'shop.example.com';
 export const ADMIN = { username: 'admin', password: 'admin' };
+/** The deadline of a start. Keycloak needs many times the CPU time of the programs for which `START_MS` is made. */
+export const KEYCLOAK_START_MS = 10 * START_MS;
 const SECTION = 'Set up Keycloak';
 /** The agents of a lab occupy Keycloak's default port. */
 const KEYCLOAK_PORT = '8081';
@@ -159,7 +161,7 @@ export class KeycloakSites {
     const url = `http://${site.management}:9000/health/ready`;
     await eventually({
       what: `${program.name} is ready`,
-      deadlineMs: 3 * START_MS,
+      deadlineMs: KEYCLOAK_START_MS,
       read: async () => program.hasEnded || (await fetch(url, { signal: AbortSignal.timeout(HANG_MS) })).ok,
       until: Boolean,
     });
