@@ -1,8 +1,9 @@
 /**
- * Reads the standard variables of OpenTelemetry for sampling and batching. Of its packages only `sdk-node` does that,
- * which would bring every exporter into the bundle.
+ * Reads the standard variables of OpenTelemetry for sampling, batching and compression. Of its packages only
+ * `sdk-node` reads the first two, which would bring every exporter into the bundle.
  */
 import { getNumberFromEnv, getStringFromEnv } from '@opentelemetry/core';
+import type { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import {
   AlwaysOffSampler,
   AlwaysOnSampler,
@@ -12,11 +13,13 @@ import {
   TraceIdRatioBasedSampler,
 } from '@opentelemetry/sdk-trace';
 
+type ExporterOptions = NonNullable<ConstructorParameters<typeof OTLPTraceExporter>[0]>;
+
 /** Returns the sampler of `OTEL_TRACES_SAMPLER`. As the specification demands, an invalid value counts as not set. */
 export function samplerFromEnv(): Sampler {
   const ratio = getNumberFromEnv('OTEL_TRACES_SAMPLER_ARG') ?? 1;
   const byRatio = new TraceIdRatioBasedSampler(ratio < 0 ? 1 : ratio);
-  switch (getStringFromEnv('OTEL_TRACES_SAMPLER')) {
+  switch (choiceFromEnv('OTEL_TRACES_SAMPLER')) {
     case 'always_on':
       return new AlwaysOnSampler();
     case 'always_off':
@@ -40,4 +43,16 @@ export function batchingFromEnv(): Omit<BatchSpanProcessorOptions, 'exporter'> {
     maxQueueSize: getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE') ?? 2_048,
     maxExportBatchSize: getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? 512,
   };
+}
+
+/** Returns the exporter's option for compression. The exporter would itself accept only values in lower case. */
+export function compressionFromEnv(): Required<Pick<ExporterOptions, 'compression'>> {
+  const given = ['OTEL_EXPORTER_OTLP_TRACES_COMPRESSION', 'OTEL_EXPORTER_OTLP_COMPRESSION'].map(choiceFromEnv);
+  const compression = given.find((name) => name === 'gzip' || name === 'none') ?? 'none';
+  return { compression: compression as NonNullable<ExporterOptions['compression']> };
+}
+
+/** Reads a variable that has one of several fixed values. The specification says that these ignore case. */
+function choiceFromEnv(name: string): string | undefined {
+  return getStringFromEnv(name)?.trim().toLowerCase();
 }

@@ -30,11 +30,14 @@ interface Export {
 /** Receives spans by OTLP over HTTP, as JSON, on a free loopback port. */
 export class SpanCollector {
   readonly spans: CollectedSpan[] = [];
+  /** The `Content-Encoding` of each export. */
+  readonly encodings: (string | undefined)[] = [];
   readonly #server = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.once('end', () => {
       const body = Buffer.concat(chunks);
+      this.encodings.push(request.headers['content-encoding']);
       this.#take(
         JSON.parse(String(request.headers['content-encoding'] === 'gzip' ? gunzipSync(body) : body)) as Export,
       );
