@@ -161,6 +161,9 @@ metrics:
   # Maximum number of members for which /metrics has series of their own. Default: 1000.
   members: 1000
 
+  # Keys of the members' labels that /metrics shows. Anybody can read them there. Default: [env, role].
+  labels: [env, role]
+
 # What this node publishes about its cluster.
 cluster:
   # URL of the API server, without credentials. Default: none; the node then publishes an empty endpoint and logs a warning.

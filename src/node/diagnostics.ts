@@ -22,7 +22,7 @@ export function figuresOf(
   // view would silence alerts.
   const status = core.status();
   const isTold = views.length <= config.metrics.members && !status.leaving;
-  const each = isTold ? eachMember() : [];
+  const each = isTold ? eachMember().map((member) => withPublicLabels(member, config.metrics.labels)) : [];
   const { tombstoneCount: tombstones, ownVersion, lastContact } = core;
   const own = tls && validityOf(tls.current.credentials.certificate);
   const certificate = tls &&
@@ -38,6 +38,12 @@ export function figuresOf(
     ownVersion,
     ...given({ lastContact, certificate }),
   };
+}
+
+/** Leaves out the labels that `metrics.labels` does not name, because `/metrics` needs no token. */
+function withPublicLabels(member: MemberFigures, keys: readonly string[]): MemberFigures {
+  const labels = Object.entries(member.labels ?? {}).filter(([key]) => keys.includes(key));
+  return { ...member, labels: Object.fromEntries(labels) };
 }
 
 /**

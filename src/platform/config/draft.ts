@@ -2,9 +2,9 @@ import { invariant } from '../../base/invariant.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { quote } from '../../base/text.ts';
 import type { ALL_SETTINGS, AnySettingKey } from './auth-settings.ts';
-import type { FileSlips, Layer } from './layer.ts';
+import { type FileSlips, type Layer, splitAtCommas } from './layer.ts';
 import { type ConfigProblem, type ConfigProblemCode, problemSource, type Source } from './problem.ts';
-import type { Host, Setting, ValueOf } from './setting.ts';
+import { type Host, isRepeatable, type Setting, type ValueOf } from './setting.ts';
 import { readTrimmed } from './white-space.ts';
 
 /**
@@ -129,9 +129,9 @@ function settleDefault(setting: Setting, host: Host): Result<Settled, readonly C
   const source: Source = { kind: 'default' };
   const { defaultText, kind } = setting;
   if (defaultText === undefined) return ok({ source });
-  const isEmptyCollection = defaultText === '' && (kind.shape === 'list' || kind.shape === 'map');
-  const text = typeof defaultText === 'string' ? { at: setting.flag, text: defaultText } : defaultText(host);
-  const read = kind.read(isEmptyCollection ? [] : [text], quote);
+  const given = typeof defaultText === 'string' ? { at: setting.flag, text: defaultText } : defaultText(host);
+  const texts = isRepeatable(setting) ? splitAtCommas(given.text).map((text) => ({ at: given.at, text })) : [given];
+  const read = kind.read(texts, quote);
   if (read.ok) return ok({ source, value: read.value });
   return err(
     read.error.map(({ code, source, message }) => ({ code, source, message: `${message}; set ${setting.flag}` })),

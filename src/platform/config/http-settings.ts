@@ -1,6 +1,6 @@
 import { millis } from '../../base/brands.ts';
 import { duration, wholeNumber, YES_NO } from './kind.ts';
-import { BASE_PATH, BIND, NETWORKS, ORIGINS, SECRET_FILE, WEB_URL, WORD } from './kinds.ts';
+import { BASE_PATH, BIND, LABEL_KEYS, NETWORKS, ORIGINS, SECRET_FILE, WEB_URL, WORD } from './kinds.ts';
 import type { SettingTable } from './setting.ts';
 
 /** The settings of the agent's HTTP server and its metrics. */
@@ -147,5 +147,13 @@ export const HTTP_SETTINGS = {
     defaultText: '1000',
     summary: 'Largest mesh for which /metrics reports each member separately.',
     advice: 'In a larger mesh it only counts the members in each state, so alerts cannot name a cluster.',
+  },
+  'metrics.labels': {
+    flag: '--metrics-labels',
+    kind: LABEL_KEYS,
+    placeholder: 'key',
+    defaultText: 'env,role',
+    summary: "Keys of the members' labels that /metrics shows to anybody, comma-separated.",
+    advice: 'The list replaces the default, and an empty one shows no labels.',
   },
 } satisfies SettingTable;

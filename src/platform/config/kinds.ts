@@ -86,6 +86,11 @@ export const NODE_IDS: Kind<readonly NodeId[]> = listOf(NODE_IDS_RULE, (given) =
   given.length <= MAX_ID_BYTES && PLAIN_NAME.test(given) ? ok(nodeId(given)) : err(`must be ${NODE_IDS_RULE}`),
 );
 
+export const LABEL_KEYS: Kind<readonly string[]> = allowedList(
+  'a list of keys of labels, such as env or example.com/tier',
+  (given) => labelKeyProblem(given) === undefined,
+);
+
 /** IP addresses and networks in CIDR notation. */
 export const NETWORKS: Kind<readonly string[]> = allowedList(
   'a list of IP addresses or networks, such as 10.0.0.7 or 10.1.0.0/16',

@@ -76,6 +76,7 @@ const TEXTS: Readonly<Record<Exclude<SettingKey, 'relays'>, fc.Arbitrary<string>
   'http.readersDir': name,
   'metrics.bind': hostPort(host, 0),
   'metrics.members': between(0, 10_000),
+  'metrics.labels': fc.constantFrom('tier', 'env,example.com/tier'),
   'cluster.apiEndpoint': webHost.map((text) => `https://${text}:6443/path`),
   'cluster.apiCaFile': name,
   'cluster.apiTokenFile': name,

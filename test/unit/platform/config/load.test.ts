@@ -50,7 +50,7 @@ describe('defaults', () => {
         rate: 100,
         burst: 200,
       },
-      metrics: { members: 1_000 },
+      metrics: { members: 1_000, labels: ['env', 'role'] },
       cluster: {
         apiEndpoint: '',
         apiPort: 8443,
