@@ -1,10 +1,12 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
-import { printable, rawMessageOf, short } from '../../base/text.ts';
+import { ExplainedError, printable, rawMessageOf, short } from '../../base/text.ts';
 import type { KeyedCertificate } from '../../platform/security/authority.ts';
+import { hasPrivateKey } from '../../platform/security/user-key.ts';
 import { CA_CERTIFICATE, CA_KEY, CLUSTER_LIST } from './files.ts';
 import { ignoreSecrets } from './git-ignore.ts';
+import { guardKeyFile } from './key-guard.ts';
 import { formatClusterList } from './list-text.ts';
 
 /**
@@ -32,12 +34,15 @@ export async function createFolder(
     await writeFile(join(path, CA_CERTIFICATE), ca.certificate);
     await writeFile(join(path, CLUSTER_LIST), formatClusterList({ mesh, clusters: [] }));
     for (const [name, text] of Object.entries({ ...files, [CA_KEY]: ca.key })) {
+      // Git may still track a key of an earlier folder with this name.
+      const guarded = hasPrivateKey(text) ? await guardKeyFile(join(path, name), path) : undefined;
+      if (guarded?.ok === false) throw new ExplainedError(guarded.error);
       await writeFile(join(path, name), text, { mode: 0o600 });
     }
     return ok(undefined);
   } catch (error) {
     await rm(path, { recursive: true });
-    return err(notCreated(path, error));
+    return err(error instanceof ExplainedError ? error.message : notCreated(path, error));
   }
 }
 

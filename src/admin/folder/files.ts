@@ -21,10 +21,22 @@ export const ADMINS = 'admins.json';
 /** A folder for the values of `muster invite --secret-file`, which Git does not ignore. */
 export const PUBLIC_VALUES = 'values-without-keys';
 export const GIT_IGNORE = '.gitignore';
+/** The endings of the names that are meant for encrypted files, which people commit. */
+export const ENCRYPTED = ['enc', 'age', 'gpg', 'asc', 'sops', 'enc.yaml', 'sops.yaml', 'sops.json'];
 
-/** The path that hints suggest for a cluster's invitation. It is in the folder of the mesh, where Git ignores it. */
+export function isEncryptedName(name: string): boolean {
+  return ENCRYPTED.some((ending) => name.endsWith(`.${ending}`));
+}
+
+/**
+ * The path that hints suggest for a cluster's invitation. It is in the folder of the mesh, where Git ignores it. An id
+ * such as `policy` or `eu.sops` gets a longer name, because `ID.yaml` would be a file that people commit.
+ */
 export function invitationPath(folder: string, id: string): string {
-  return join(folder, `${id}.yaml`);
+  // The file systems of macOS and Windows ignore case.
+  const name = `${id.toLowerCase()}.yaml`;
+  const isCommitted = name === CLUSTER_LIST || name === FIRST_POLICY || isEncryptedName(name);
+  return join(folder, isCommitted ? `${id}.invitation.yaml` : `${id}.yaml`);
 }
 
 export function folderHas(folder: string | undefined, name: string): boolean {

@@ -1,26 +1,27 @@
 /** The `.gitignore` that keeps the private keys in the folder of a mesh out of Git. */
 
-import { appendFile, writeFile } from 'node:fs/promises';
+import { appendFile, lstat, writeFile } from 'node:fs/promises';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { err, ok, type Result } from '../../base/result.ts';
 import { printable, rawMessageOf, short } from '../../base/text.ts';
+import { checkoutOf } from '../../platform/files/checkout.ts';
 import { MAX_BYTES } from '../../platform/files/limits.ts';
-import { readIfExists } from '../../platform/files/read.ts';
+import { codeOf } from '../../platform/files/read.ts';
+import { readBytes } from '../../platform/files/read-bytes.ts';
 import { realPathOf } from '../../platform/files/real-path.ts';
 import {
   ADMINS,
   CA_CERTIFICATE,
   CLUSTER_LIST,
+  ENCRYPTED,
   FIRST_POLICY,
   folderHas,
   GIT_IGNORE,
+  isEncryptedName,
   PUBLIC_VALUES,
   REMOVALS,
 } from './files.ts';
 import { wouldGitAdd } from './git.ts';
-
-/** The endings of the names that are meant for encrypted files, which people commit. */
-const ENCRYPTED = ['enc', 'age', 'gpg', 'asc', 'sops', 'enc.yaml', 'sops.yaml', 'sops.json'];
 
 /** It lists what may be committed, because the file of an invitation has private keys and can have any name. */
 const IGNORED = `# Keys and the files of "muster invite" are secret, so Git ignores all but these files. Add a line for each file of your own.
@@ -60,7 +61,33 @@ export async function ignoreSecrets(folder: string): Promise<void> {
 /** Whether {@link ignoreKeyFile} applies to a file: it is in the folder, and its name is not for encrypted files. */
 export async function canIgnore(folder: string, file: string): Promise<boolean> {
   const parts = await partsInFolder(folder, file);
-  return parts !== undefined && !ENCRYPTED.some((ending) => parts.at(-1)?.endsWith(`.${ending}`));
+  return parts !== undefined && !isEncryptedName(parts.at(-1) ?? '');
+}
+
+/**
+ * Whether the folder's `.gitignore` certainly ignores a file, or the subfolder that has it. It needs no Git, and knows
+ * only the lines that Muster writes.
+ */
+export async function isIgnoredByLines(folder: string, file: string): Promise<boolean> {
+  const [name] = (await partsInFolder(folder, file)) ?? [];
+  if (name === undefined || (await checkoutOf(folder)) !== (await checkoutOf(file))) return false;
+  const lines = (await linesOf(folder)) ?? [];
+  const ignoring = new Set(['/*', patternOf([name]), ...(name.endsWith('.key') ? ['*.key'] : [])]);
+  // The last line that matches decides.
+  return lines.findLastIndex((line) => ignoring.has(line)) > lines.findLastIndex((line) => mayExempt(line, name));
+}
+
+/** Whether a line may exempt a name. In doubt it does: only the text before and after its wildcards is compared. */
+function mayExempt(line: string, name: string): boolean {
+  if (!line.startsWith('!')) return false;
+  const last = line.slice(1).trimEnd().toLowerCase().split('/').findLast(Boolean) ?? '';
+  const [start = '', ...rest] = last.split(/[*?[\]\\]/);
+  const lower = name.toLowerCase();
+  return rest.length === 0 ? lower === start : lower.startsWith(start) && lower.endsWith(rest.at(-1) ?? '');
+}
+
+function patternOf(parts: readonly string[]): string {
+  return `/${parts.join('/').replaceAll(/[\\*?[ ]/g, String.raw`\$&`)}`;
 }
 
 /**
@@ -74,13 +101,12 @@ export async function ignoreKeyFile(folder: string, file: string): Promise<Resul
   if (parts === undefined || !(await canIgnore(folder, file))) return ok(undefined);
   const isFirst = !folderHas(folder, GIT_IGNORE);
   const path = join(folder, GIT_IGNORE);
-  const pattern = `/${parts.join('/').replaceAll(/[\\*?[ ]/g, String.raw`\$&`)}`;
+  const pattern = patternOf(parts);
   try {
     await ignoreSecrets(folder);
-    const lines = (await linesOf(folder)) ?? [];
-    const isExempt = lines.includes(`!/${parts[0]}`) || lines.includes(`!/${parts[0]}/`);
     // The lines decide while the folder is in no repository yet.
-    const lacksLine = (isExempt || !lines.includes('/*')) && !lines.includes(pattern);
+    const isListed = parts.length > 1 && (await linesOf(folder))?.includes(pattern) === true;
+    const lacksLine = !isListed && !(await isIgnoredByLines(folder, file));
     if (lacksLine || (await wouldGitAdd(file)) === true) await appendFile(path, `\n${pattern}\n`);
     return ok(isFirst ? ignoreNotice(folder) : undefined);
   } catch (error) {
@@ -95,8 +121,17 @@ async function partsInFolder(folder: string, file: string): Promise<readonly str
   return isAbsolute(inFolder) || parts[0] === '..' ? undefined : parts;
 }
 
-/** @returns the lines of the folder's `.gitignore`: none if it is unreadable, and undefined if it is missing */
+/**
+ * Reads the lines of the folder's `.gitignore` as Git does, which follows no link there and decodes no UTF-16.
+ *
+ * @returns no lines if the file is unreadable, and undefined if it is missing
+ */
 async function linesOf(folder: string): Promise<readonly string[] | undefined> {
-  const text = await readIfExists(join(folder, GIT_IGNORE), MAX_BYTES.configuration.bytes);
-  return text.ok ? text.value?.split(/\r?\n/) : [];
+  const path = join(folder, GIT_IGNORE);
+  try {
+    const bytes = (await lstat(path)).isFile() ? await readBytes(path, MAX_BYTES.configuration.bytes) : undefined;
+    return new TextDecoder().decode(bytes).split(/\r?\n/);
+  } catch (error) {
+    return codeOf(error) === 'ENOENT' ? undefined : [];
+  }
 }

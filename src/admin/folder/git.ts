@@ -1,11 +1,12 @@
 /** Asks Git about single files. Each answer is undefined outside a repository, and if Git is missing or fails. */
 
 import { execFile } from 'node:child_process';
-import { basename, dirname } from 'node:path';
-import { printable } from '../../base/text.ts';
+import { existsSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
+import { nearestFolder } from '../../platform/files/checkout.ts';
 import { realPathOf } from '../../platform/files/real-path.ts';
 
-const GIT_MS = 2_000;
+const GIT_MS = 10_000;
 
 export async function isTrackedByGit(file: string): Promise<boolean | undefined> {
   return askGit(['--literal-pathspecs', 'ls-files', '--error-unmatch'], file);
@@ -17,18 +18,18 @@ export async function wouldGitAdd(file: string): Promise<boolean | undefined> {
   return isIgnored === undefined ? undefined : !isIgnored;
 }
 
-/** Returns a warning, safe to print, if Git would add the file of a private key. */
-export async function stagedKeyWarning(file: string): Promise<string | undefined> {
-  if ((await wouldGitAdd(file)) !== true) return undefined;
-  return `warning: Git would add ${printable(file)}. Move it out of the repository, or add it to .gitignore`;
-}
-
 /** Runs a command that answers yes with the exit code 0, and no with 1. */
 async function askGit(args: readonly string[], file: string): Promise<boolean | undefined> {
   const target = await realPathOf(file);
-  return new Promise((done) => {
-    execFile('git', [...args, '--', `./${basename(target)}`], { cwd: dirname(target), timeout: GIT_MS }, (error) =>
-      done(error === null || (error.code === 1 ? false : undefined)),
+  const cwd = nearestFolder(dirname(target), existsSync) ?? dirname(target);
+  const { promise, resolve } = Promise.withResolvers<boolean | undefined>();
+  try {
+    execFile('git', [...args, '--', `./${relative(cwd, target)}`], { cwd, timeout: GIT_MS }, (error) =>
+      resolve(error === null || (error.code === 1 ? false : undefined)),
     );
-  });
+  } catch {
+    // The start of a program throws at once if its working directory is a file.
+    return undefined;
+  }
+  return promise;
 }

@@ -6,12 +6,11 @@ import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { whileLocked } from '../../platform/files/lock.ts';
 import { codeOf, fileErrorReason, readIfExists } from '../../platform/files/read.ts';
 import { replaceLocked } from '../../platform/files/write.ts';
-import { createKeyFile } from '../../platform/security/key-file.ts';
 import { newUserKey } from '../../platform/security/user-key.ts';
 import { type AdminInvocation, resultOf } from '../invocation.ts';
 import { type InvitedCluster, parseClusterList } from './cluster-list.ts';
 import { CLUSTER_LIST, folderHas, isTeamFolder, NEXT_POLICY_KEY, POLICY_KEY } from './files.ts';
-import { stagedKeyWarning } from './git.ts';
+import { createIgnoredKey } from './key-guard.ts';
 import { keysInFolder } from './keys.ts';
 import { editClusterList } from './list-text.ts';
 import { warnOfSlips } from './list-warnings.ts';
@@ -39,7 +38,8 @@ export async function createPolicyKey(
     const hasFormer = isNext && folderHas(folder, POLICY_KEY);
     const previous = folder === undefined ? [] : await keysInFolder(folder);
     const { pem, publicKey } = newUserKey();
-    await createKeyFile(path, pem).catch((error: unknown) => {
+    const notice = await createIgnoredKey(path, pem).catch((error: unknown) => {
+      if (error instanceof ExplainedError) throw error;
       if (codeOf(error) !== 'EEXIST') throw new ExplainedError(`${path} cannot be written: ${fileErrorReason(error)}`);
       const replacing = folder === undefined ? 'name another file' : 'to replace it, begin with --next';
       const next = isNext ? '"muster policy rotate" puts it to use' : replacing;
@@ -47,8 +47,7 @@ export async function createPolicyKey(
         `${path} exists, and is never overwritten; ${next}. "muster key show" prints its public key`,
       );
     });
-    const warning = await stagedKeyWarning(path);
-    if (warning !== undefined) invocation.warn(warning);
+    if (notice !== undefined) invocation.notice(notice);
     if (folder !== undefined && !isTeamFolder(folder)) await listNewPolicyKey(folder, publicKey, isNext, invocation);
     return { path, publicKey, previous, hasFormer };
   });

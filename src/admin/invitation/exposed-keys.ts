@@ -4,8 +4,7 @@ import { existsSync, fstatSync } from 'node:fs';
 import { printable } from '../../base/text.ts';
 import { realPathOf } from '../../platform/files/real-path.ts';
 import { invitationPath } from '../folder/files.ts';
-import { isTrackedByGit, wouldGitAdd } from '../folder/git.ts';
-import { canIgnore } from '../folder/git-ignore.ts';
+import { exposureOf } from '../folder/key-guard.ts';
 import { isInPublicValues } from '../folder/targets.ts';
 import { shellWord } from './advice.ts';
 import type { InviteArguments } from './arguments.ts';
@@ -15,7 +14,7 @@ export async function redirectedFile({ printedTo }: InviteArguments): Promise<st
   return printedTo !== undefined && fstatSync(printedTo).isFile() ? realPathOf(`/dev/fd/${printedTo}`) : undefined;
 }
 
-/** Returns an error message, safe to print, if Git would add the file that gets the private keys. */
+/** Returns an error message, safe to print, if Git may add the file that gets the private keys. */
 export async function exposedKeysProblem(
   file: string,
   folder: string,
@@ -23,21 +22,17 @@ export async function exposedKeysProblem(
 ): Promise<string | undefined> {
   if (isInPublicValues(file, folder))
     return `${printable(file)} would have private keys, and Git adds that folder; give --secret-file a file outside it`;
-  if (!(await isExposed(file, folder))) return undefined;
+  const exposure = await exposureOf(file, folder);
+  if (exposure === undefined) return undefined;
   const name = secret === undefined ? id : `${id}-keys`;
   const usual = invitationPath(folder, name);
-  const isTaken = (await isExposed(usual, folder)) || (secret && output && (await isSameFile(usual, output)));
+  const isTaken =
+    (await exposureOf(usual, folder)) !== undefined || (secret && output && (await isSameFile(usual, output)));
   const ignored = printable(shellWord(isTaken ? invitationPath(folder, `${name}-plain`) : usual));
   const flag = `"${secret === undefined ? '--output' : '--secret-file'} ${ignored}"`;
   // An invitation that keeps its keys reads them from the file.
   const remedy = keepsKeys && existsSync(file) ? `Move it to ${ignored}, and use ${flag}` : `Use ${flag}`;
-  const fact = (await isTrackedByGit(file)) === true ? 'Git tracks' : 'Git would add';
-  return `${fact} ${printable(file)}, which would have private keys, so nothing was changed. ${remedy}: Git ignores that file, and you can commit an encrypted copy of it`;
-}
-
-async function isExposed(file: string, folder: string): Promise<boolean> {
-  const ask = (await canIgnore(folder, file)) ? isTrackedByGit : wouldGitAdd;
-  return (await ask(file)) === true;
+  return `${exposure}, which would have private keys, so nothing was changed. ${remedy}: Git ignores that file, and you can commit an encrypted copy of it`;
 }
 
 async function isSameFile(one: string, other: string): Promise<boolean> {

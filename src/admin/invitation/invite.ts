@@ -4,7 +4,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import { writePrivateFile } from '../../platform/files/write.ts';
 import { readCaCertificates, readInvitingCa } from '../folder/authority.ts';
 import { type InvitedCluster, withCluster, withoutRevoked } from '../folder/cluster-list.ts';
-import { ignoreKeyFile } from '../folder/git-ignore.ts';
+import { guardKeyFile } from '../folder/key-guard.ts';
 import { type FolderKeys, readPolicyKeys } from '../folder/keys.ts';
 import { type LockedList, whileListLocked } from '../folder/list-file.ts';
 import { recordCertificates } from '../folder/recorded-certificates.ts';
@@ -174,7 +174,7 @@ async function addCluster(
   if (!lacking.ok) return lacking;
   const outdated = await outdatedProblem(asked, planned, given, invocation);
   if (outdated !== undefined) return err(outdated);
-  const ignored = keyFile === undefined ? ok(undefined) : await ignoreKeyFile(folder, keyFile);
+  const ignored = keyFile === undefined ? ok(undefined) : await guardKeyFile(keyFile, folder);
   if (!ignored.ok) return ignored;
   const cluster = { ...entry, ...keys.value.listed };
   const written = await locked.write(withCluster(list, cluster), id);

@@ -1,8 +1,8 @@
-import { stagedKeyWarning } from '../../admin/folder/git.ts';
+import { createIgnoredKey } from '../../admin/folder/key-guard.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { codeOf, fileErrorReason } from '../../platform/files/read.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
-import { createKeyFile, readKeyFile } from '../../platform/security/key-file.ts';
+import { readKeyFile } from '../../platform/security/key-file.ts';
 import { newUserKey, publicKeyOf } from '../../platform/security/user-key.ts';
 import { attempt, warn } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
@@ -13,15 +13,15 @@ export async function runKeyNew(path: string): Promise<ExitCode> {
     if (path === '' || path === '-')
       throw new ExplainedError('give the path of a new file: the private key is never printed');
     const { pem, publicKey } = newUserKey();
-    await createKeyFile(path, pem).catch((error: unknown) => {
+    const notice = await createIgnoredKey(path, pem).catch((error: unknown) => {
+      if (error instanceof ExplainedError) throw error;
       throw new ExplainedError(
         codeOf(error) === 'EEXIST'
           ? `${path} exists, and is never overwritten; "muster key show" prints the line of an existing key`
           : `${path} cannot be written: ${fileErrorReason(error)}`,
       );
     });
-    const warning = await stagedKeyWarning(path);
-    if (warning !== undefined) warn('muster key new', warning);
+    if (notice !== undefined) warn('muster key new', notice);
     process.stderr.write(
       `Wrote ${printable(path)}. Keep it secret, and add this line to your entry in the policy or in a users file:\n`,
     );

@@ -28,7 +28,7 @@ export async function readKeyFile(path: string): Promise<KeyObject> {
   return key.value;
 }
 
-/** Writes a private key. It never overwrites a file. */
+/** Writes a private key. It never overwrites a file. Commands call it through `createIgnoredKey`. */
 export async function createKeyFile(path: string, text: string): Promise<void> {
   const file = await open(path, 'wx', 0o600);
   try {

@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { Profiles } from '../../../src/sign-in/login/profile/profile.ts';
 import { codeBlocks, commandsOf } from '../../cluster/lab/manual.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 
@@ -32,6 +33,8 @@ function repository() {
   return {
     folder,
     run,
+    /** Returns the output and the exit code of a command. */
+    attempt: (command: string) => run(`{ ${command}; } 2>&1 || echo "exit $?"`),
     keysOnDisk: () => filesOf(`grep -rlE --exclude-dir .git '${PRIVATE_KEY}' .`),
     stagedKeys: () => filesOf(`git add -A; git grep --cached -lE '${PRIVATE_KEY}'`),
   };
@@ -137,13 +140,13 @@ test('an invitation into a subfolder that Git otherwise adds stages no key', () 
   expect(run('git ls-files')).toMatch(/^acme\/certificates\/.*two/m);
 });
 
-/** A repository with a committed mesh folder. `attempt` returns the output and the exit code of a command. */
+/** A repository with a committed mesh folder. */
 function committedMesh() {
   const repo = repository();
   const commit = () => repo.run('git add -A; git -c user.name=a -c user.email=a@example.com commit --quiet -m a');
   repo.run('muster init acme');
   commit();
-  return { ...repo, commit, attempt: (command: string) => repo.run(`{ ${command}; } 2>&1 || echo "exit $?"`) };
+  return { ...repo, commit };
 }
 
 const INVITE = 'muster invite eu --host 127.0.0.1 --auth-port 1';
@@ -196,23 +199,94 @@ test('a name for encrypted files can be committed later, also if the folder had 
   expect(run('git init --quiet; git add -A; git ls-files')).toContain('acme/eu.sops.yaml');
 });
 
+const NO_GIT = 'export PATH=/nowhere';
+/** Each prefix keeps Git from answering. The last is the switch with which Git's own tests fake another owner. */
+const WITHOUT_ANSWER = [NO_GIT, 'export GIT_TEST_ASSUME_DIFFERENT_OWNER=1'];
+
+test.each(['true', ...WITHOUT_ANSWER])(
+  'after "%s", keys go into the folder of the mesh and not beside it',
+  (prefix) => {
+    const { run, attempt, keysOnDisk, stagedKeys } = committedMesh();
+    const before = keysOnDisk();
+    const cause = prefix === 'true' ? 'Git would add' : 'cannot tell whether Git ignores';
+    for (const command of [`${INVITE} -o own`, 'muster key new own', 'muster policy init --key own'])
+      expect(attempt(`${prefix}; ${command}`)).toMatch(new RegExp(`${cause} own, .*\nexit 1\n$`));
+    expect([run('git status --porcelain'), keysOnDisk()]).toEqual(['', before]);
+
+    run(`${prefix}; ${INVITE} -o acme/eu.yaml; muster invite eu --keep-keys -o acme/eu.yaml
+    muster key new acme/deploy.key; muster policy init --next; muster init other`);
+    const written = ['./acme/eu.yaml', './acme/deploy.key', './acme/policy.next.key', './other/ca.key'];
+    expect(keysOnDisk()).toEqual(expect.arrayContaining(written));
+    expect([stagedKeys(), run('git status --porcelain acme/.gitignore')]).toEqual([[], '']);
+  },
+);
+
 test.each([
-  ['is missing', 'PATH=/nowhere'],
-  ['fails', 'GIT_DIR=/nowhere'],
-])('if Git %s, the commands write their keys without a word about it', (_, variable) => {
-  const { attempt, keysOnDisk } = committedMesh();
-  const commands = [`${INVITE} -o eu.yaml`, 'muster key new own.key', 'muster policy init --key team.key'];
-  expect(attempt(`export ${variable}; ${commands.join(' && ')}`)).not.toMatch(/Git|exit/);
-  expect(keysOnDisk()).toEqual(expect.arrayContaining(['./eu.yaml', './own.key', './team.key']));
+  ['is missing', 'rm acme/.gitignore'],
+  ['exempts the files', "printf '!*.y[a]ml\\n!/**/d?ploy.key\\n' >> acme/.gitignore"],
+  ['is in UTF-16', 'iconv -t UTF-16 acme/.gitignore > other; mv other acme/.gitignore'],
+])('without Git, no key is staged from a folder whose .gitignore %s', (_, prepare) => {
+  const { run, keysOnDisk, stagedKeys } = committedMesh();
+  run(`${prepare}; ${NO_GIT}; muster key new acme/deploy.key; ${INVITE} -o acme/eu.yaml`);
+  expect(keysOnDisk()).toEqual(expect.arrayContaining(['./acme/eu.yaml', './acme/deploy.key']));
+  expect(stagedKeys()).toEqual([]);
 });
 
-test.each(['key new', 'policy init --key'])('muster %s warns only of a file that Git would add', (command) => {
-  const { attempt, stagedKeys } = committedMesh();
-  expect(attempt(`muster ${command} acme/own.key`)).not.toMatch(/Git|exit/);
-  const output = attempt(`muster ${command} own.key`);
-  expect(output).toContain('warning: Git would add own.key');
-  expect(output).not.toContain('exit');
-  expect(stagedKeys()).toEqual(['own.key']);
+test('without Git, a committed file of the folder gets no keys, but the file of a Secret gets new ones', () => {
+  const { run, attempt, commit, stagedKeys } = committedMesh();
+  run(`${INVITE} --secret-file acme/eu-keys.yaml -o acme/eu.yaml; git add --force acme/eu.yaml`);
+  commit();
+  run(`${NO_GIT}; ${INVITE} --secret-file acme/eu-keys.yaml -o acme/eu.yaml`);
+  expect(attempt(`${NO_GIT}; ${INVITE} -o acme/eu.yaml`)).toMatch(/cannot tell.*acme\/eu-plain.yaml.*\nexit 1\n$/);
+  expect(stagedKeys()).toEqual([]);
+});
+
+test('without Git, a key is written outside a checkout, unless a link leads into one', () => {
+  const { run, attempt } = repository();
+  run('mkdir -p checkout/sub; mv .git checkout; ln -s checkout/sub link');
+  expect(attempt(`${NO_GIT}; muster key new own.key`)).not.toMatch(/Git|exit/);
+  expect(attempt(`${NO_GIT}; muster key new link/own.key`)).toMatch(/cannot tell.*\nexit 1\n$/);
+});
+
+test.each([
+  ['init acme', 'git add --force acme/ca.key; rm -r acme', 'Git tracks acme/ca.key'],
+  ['policy init', 'git add --force acme/policy.key; rm acme/policy.key', 'Git tracks acme/policy.key'],
+  [
+    'invite eu --host 127.0.0.1 -o acme/certificates/eu.yaml',
+    "mkdir acme/certificates; echo '!*' > acme/certificates/.gitignore",
+    'Git would add acme/certificates/eu.yaml',
+  ],
+])('muster %s writes no key after "%s"', (command, prepare, cause) => {
+  const { run, attempt, keysOnDisk } = committedMesh();
+  run(prepare);
+  const before = keysOnDisk();
+  expect(attempt(`muster ${command}`)).toMatch(new RegExp(`${cause}, .*\nexit 1\n$`));
+  expect(keysOnDisk()).toEqual(before);
+});
+
+test('a login in a checkout stages neither its key nor its tokens, and hides no other file', async () => {
+  const { folder, run } = repository();
+  const profiles = new Profiles({ MUSTER_LOGIN_DIR: folder });
+  const user = { type: 'token', token: 'secret' } as const;
+  const profile = { mesh: 'acme', url: 'https://a.example', user, clusters: [], signedInAt: 0 };
+  run('touch acme.yaml');
+  await profiles.save(profile);
+  const ignored = run('cat .gitignore');
+  await profiles.save(profile);
+  await profiles.saveCredential(profile, 'eu', 'secret');
+  expect(run('grep -rl --exclude-dir .git secret .').trim().split('\n')).toHaveLength(2);
+  expect([run('git add -A; git ls-files'), run('cat .gitignore')]).toEqual(['.gitignore\nacme.yaml\n', ignored]);
+});
+
+test('the advised path works for ids that are names of committed files', () => {
+  const { run, attempt, keysOnDisk, stagedKeys } = committedMesh();
+  for (const id of ['policy', 'clusters', 'eu.sops']) {
+    const invite = `muster invite ${id} --host ${id}.example.com`;
+    const [, advised = ''] = /Use "--output (\S+)"/.exec(attempt(`${invite} -o out.yaml`)) ?? [];
+    run(`${invite} --output ${advised}`);
+    expect(keysOnDisk()).toContain(`./${advised}`);
+  }
+  expect(stagedKeys()).toEqual([]);
 });
 
 test('invite warns that a committed folder may be outdated only if the mesh has sign-in', () => {
