@@ -51,6 +51,7 @@ const user = /^(?<uid>[1-9]\d*):(?<gid>[1-9]\d*)$/.exec(config.User ?? '');
 expect(user !== null, `the user is "${config.User}", not a number other than 0 with its group`);
 const writable = statSync(join(root, 'var/lib/muster'));
 expect(`${writable.uid}:${writable.gid}` === config.User, 'the data folder belongs to somebody else than the user');
+expect(Object.keys(config.Volumes ?? {}).join() === '/var/lib/muster', 'the data folder is not the only volume');
 expect(statSync(join(root, 'app')).uid === 0, '/app does not belong to root');
 
 expect(config.Entrypoint?.join(' ') === 'node /app/dist/src/cli/main.js', `the entry point is ${config.Entrypoint}`);

@@ -24,6 +24,12 @@ test('docs/install/sidecar.md pushes one image for amd64 and arm64', () => {
   ]);
 });
 
+test("Dockerfile: the default data folder is a volume, which is declared after it was given to the image's user", () => {
+  const [, state] = /XDG_STATE_HOME=(\S+)/.exec(runtime) ?? [];
+  const [, user] = /^USER (\S+)$/m.exec(runtime) ?? [];
+  expect(runtime).toMatch(new RegExp(`chown ${user} ${state}/muster\\n[^]*\\nVOLUME ${state}/muster\\n`));
+});
+
 test('Dockerfile: the base image names its Debian release', () => {
   expect(readFileSync('Dockerfile', 'utf8')).toMatch(/^ARG NODE_IMAGE=\S+\/node:\d+-[a-z]+-slim$/m);
 });
