@@ -6,6 +6,7 @@ import { rawMessageOf } from '../base/text.ts';
 import { SNAPSHOT_FILE } from '../node/snapshot/snapshot.ts';
 import { type EffectiveConfig, isReplica } from '../platform/config/effective.ts';
 import type { Environment } from '../platform/config/layer.ts';
+import { OWNER_ALL } from '../platform/files/owner.ts';
 
 /**
  * Returns the default data folder of an agent, in the user's state folder (XDG Base Directory Specification). It is
@@ -36,7 +37,7 @@ export async function createDefaultFolder(config: EffectiveConfig, env: Environm
   const path = config.gossip.tls.cert === undefined || isReplica(config) ? undefined : defaultDataFolder(config, env);
   if (path === undefined) return {};
   try {
-    await mkdir(path, { recursive: true });
+    await mkdir(path, { recursive: true, mode: OWNER_ALL });
     await access(path, constants.W_OK);
     return { dataDir: path };
   } catch (error) {

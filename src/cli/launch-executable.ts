@@ -6,6 +6,7 @@ import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { getAsset } from 'node:sea';
 import { leaveToOwner, makeFolder } from '../platform/files/owner.ts';
+import { temporaryPathFor } from '../platform/files/temporary.ts';
 import { LOGIN_DIR } from '../sign-in/entry/stored-credential.ts';
 import { compileProgram, programFor, runProgram } from './compile-program.ts';
 import { printFromFile } from './login/print-credential.ts';
@@ -46,10 +47,10 @@ function unpacked(): string {
  */
 function unpack(folder: string): string {
   if (existsSync(folder)) return folder;
-  const fresh = `${folder}.${process.pid}`;
+  const fresh = temporaryPathFor(folder);
   for (const file of files) {
     const path = join(fresh, file);
-    makeFolder(dirname(path), 0o755);
+    makeFolder(dirname(path));
     const mode = executables.includes(file) ? 0o777 : 0o666;
     writeFileSync(path, Buffer.from(getAsset(file)), { mode });
     leaveToOwner(path, mode & 0o700);

@@ -7,7 +7,7 @@ import type { DirectiveOutcome } from '../gossip/contract/directive-messages.ts'
 import type { Revocations } from '../gossip/contract/input.ts';
 import type { CoreSetup } from '../gossip/parts.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
-import type { Directive } from '../store/directive.ts';
+import { type Directive, supersedes } from '../store/directive.ts';
 import { DirectiveSet, type Directives } from '../store/directive-set.ts';
 import type { MemberRecord } from '../store/record.ts';
 import type { Clock } from './clock.ts';
@@ -89,6 +89,19 @@ export class NodeDirectives {
       { code: 'DIRECTIVES_DISCARDED', count: stored.length - proven.length },
       'ignored saved changes, such as revocations or renewals, that no key in policy.keys has signed',
     );
+  }
+
+  /**
+   * Verifies the directives that the snapshot has now, and adds those that another agent has stored there. It also
+   * works after the stop, for the last write.
+   */
+  async adopt(stored: readonly Directive[]): Promise<void> {
+    const { driver } = this.#options;
+    const isNew = (one: Directive): boolean => supersedes(one, this.current.get(one.kind, one.name));
+    const items = (await this.verifier.proven(stored.filter(isNew))).filter((directive) => directive !== undefined);
+    if (items.length === 0) return;
+    if (driver.core === undefined) this.#last = new DirectiveSet([...this.#last.values(), ...items]);
+    else driver.take({ kind: 'submitDirectives', items, isStored: true });
   }
 
   /**

@@ -5,6 +5,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { OWNER_ALL } from '../../platform/files/owner.ts';
 import { codeOf, readPem } from '../../platform/files/read.ts';
 import { writeWhole } from '../../platform/files/write.ts';
 import { parseCertificates } from '../../platform/security/credentials.ts';
@@ -29,7 +30,7 @@ export async function readKeptCertificate(dataDir: string | undefined): Promise<
  * @throws {Error} from `node:fs`
  */
 export async function keepCertificate(dataDir: string, renewed: X509Certificate): Promise<void> {
-  await mkdir(dataDir, { recursive: true });
+  await mkdir(dataDir, { recursive: true, mode: OWNER_ALL });
   const file = join(dataDir, FILE);
   try {
     await (await open(file)).close();

@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import { rawMessageOf } from '../../base/text.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import { codeOf } from '../../platform/files/read.ts';
-import { type Snapshot, writeSnapshot } from './snapshot.ts';
+import { type NextSnapshot, replaceSnapshot } from './replace-snapshot.ts';
 
 /** How long the write is delayed after a change that a restart needs, so that further changes share the write. */
 const SOON_MS = 1_000;
@@ -17,7 +17,7 @@ const RETRY_MS = 10_000;
 /** Writes the snapshot after changes, one write at a time. */
 export class SnapshotKeeper {
   readonly #directory: string;
-  readonly #read: () => Snapshot;
+  readonly #read: NextSnapshot;
   readonly #logger: Logger;
   readonly #metrics: Metrics;
   #timer: NodeJS.Timeout | undefined;
@@ -35,7 +35,7 @@ export class SnapshotKeeper {
   #closed = false;
 
   /** @param read returns the snapshot; called at the time of each write */
-  constructor(directory: string, read: () => Snapshot, logger: Logger, metrics: Metrics) {
+  constructor(directory: string, read: NextSnapshot, logger: Logger, metrics: Metrics) {
     this.#directory = directory;
     this.#read = read;
     this.#logger = logger;
@@ -99,7 +99,7 @@ export class SnapshotKeeper {
   async #write(): Promise<void> {
     this.#isQueued = false;
     try {
-      await writeSnapshot(this.#directory, this.#read());
+      await replaceSnapshot(this.#directory, this.#read);
     } catch (error) {
       this.#metrics.snapshotWrites.inc({ result: 'failed' });
       const problem = rawMessageOf(error);

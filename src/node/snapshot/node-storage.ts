@@ -1,14 +1,15 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { GossipCore } from '../../gossip/core.ts';
 import { toGossipConfig } from '../../platform/config/effective.ts';
+import { deleteLeftovers } from '../../platform/files/temporary.ts';
 import { readSecretEntry } from '../../platform/kubernetes/secret-entry.ts';
 import type { NodeOptions } from '../options.ts';
 import type { OwnMetadata } from '../own-metadata.ts';
 import { EssentialChanges } from './essential-changes.ts';
 import { SnapshotKeeper } from './keeper.ts';
 import { type MeshTrust, meshTrustOf } from './mesh-trust.ts';
+import type { NextSnapshot } from './replace-snapshot.ts';
 import { type Restored, restore } from './restore.ts';
-import type { Snapshot } from './snapshot.ts';
 import { StateExchange, type StateParts } from './state-exchange.ts';
 import { StateKeeper } from './state-keeper.ts';
 import { HISTORY_KEY, MAX_BYTES_BESIDE_HISTORY } from './state-rules.ts';
@@ -85,7 +86,8 @@ export class NodeStorage {
 
   /** Reads what the node knew before its restart. The certificates must have been loaded first. */
   async restore(): Promise<Restored> {
-    const { clock, signing } = this.#options;
+    const { config, clock, signing } = this.#options;
+    if (config.dataDir !== undefined) deleteLeftovers(config.dataDir);
     const stored = await this.#secret?.load();
     const shared = stored && (async () => this.#exchange.restore(stored));
     const parts = { verifier: signing?.verifier, members: this.members, trust: () => this.trust };
@@ -94,9 +96,10 @@ export class NodeStorage {
 
   /** Starts the core, and stores its changes from then on. */
   start(core: GossipCore, { snapshotOf, unused }: Restored): void {
-    const { config, logger, metrics, driver } = this.#options;
-    const toWrite = (): Snapshot => {
+    const { config, logger, metrics, driver, directives } = this.#options;
+    const toWrite: NextSnapshot = async (stored) => {
       unused?.requireOutOfTheWay();
+      await directives.adopt(stored);
       return snapshotOf(core);
     };
     this.#unused = unused;

@@ -20,7 +20,7 @@ export interface RestoreOptions {
   /** The node's own metadata, into which the saved values are restored. */
   readonly metadata: OwnMetadata;
   /** The node's directives, into which the saved directives are restored. */
-  readonly directives: Pick<NodeDirectives, 'restore'>;
+  readonly directives: Pick<NodeDirectives, 'restore' | 'current'>;
   readonly verifier: RecordVerifier | undefined;
   readonly members: StoredMembers;
   readonly trust: () => MeshTrust;
@@ -39,7 +39,7 @@ export interface Restored {
 
 /** Reads what a node knew before its restart, from the snapshot in its data directory and from its state Secret. */
 export async function restore(options: RestoreOptions): Promise<Restored> {
-  const { config, metadata, verifier, members, trust } = options;
+  const { config, metadata, directives, verifier, members, trust } = options;
   const reading = await read(options);
   const snapshot = reading.kind === 'found' ? reading.snapshot : undefined;
   restoreMetadata(options, snapshot ?? {});
@@ -81,7 +81,7 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
         // Keep the saved peer addresses until the node knows a member, since it may restart again before any peer
         // responds.
         ...(peers === undefined || others.records.length > 0 ? {} : { peers }),
-        ...(core.directives.size === 0 ? {} : { directives: [...core.directives.values()] }),
+        ...(directives.current.size === 0 ? {} : { directives: [...directives.current.values()] }),
         ...metadata.toKeep,
       };
     },

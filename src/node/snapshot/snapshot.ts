@@ -10,6 +10,7 @@ import { DEFAULT_GOSSIP_CONFIG } from '../../gossip/contract/config.ts';
 import type { LocalDeaths } from '../../gossip/members/member-table.ts';
 import { given } from '../../platform/config/read.ts';
 import { formatLimit, MAX_BYTES } from '../../platform/files/limits.ts';
+import { OWNER_ALL } from '../../platform/files/owner.ts';
 import { codeOf } from '../../platform/files/read.ts';
 import { readBytes } from '../../platform/files/read-bytes.ts';
 import { writeWhole } from '../../platform/files/write.ts';
@@ -107,6 +108,8 @@ export function validEntries<Entry>(shape: z.ZodType<Entry>, most: number): z.Zo
     .transform((entries) => entries.map((entry) => shape.safeParse(entry).data).filter((entry) => entry !== undefined));
 }
 
+export const STORED_DIRECTIVES = validEntries(DIRECTIVE_JSON, MAX_DIRECTIVES);
+
 const ownerFields = { mesh: z.string(), nodeId: z.string(), version: versionShape };
 const peersShape = z.array(z.string().refine(isAddress, 'must be host:port')).max(MAX_RECORDS);
 
@@ -127,7 +130,7 @@ const format2Shape = z.object({
     .array(localDeathShape)
     .transform((pairs) => new Map(pairs))
     .optional(),
-  directives: validEntries(DIRECTIVE_JSON, MAX_DIRECTIVES).optional(),
+  directives: STORED_DIRECTIVES.optional(),
   metadata: z.object({ configured: metadataShape, published: metadataShape }).optional(),
   overrides: z.string().optional().catch(undefined),
   apiServer: z
@@ -209,12 +212,13 @@ export async function readSnapshot(
 /**
  * Writes the snapshot to a temporary file and renames it, so that a crash leaves the old or the new snapshot.
  *
+ * @param beforeRename see {@link writeWhole}
  * @throws {Error} from `node:fs` when the directory is not writable
  */
-export async function writeSnapshot(directory: string, snapshot: Snapshot): Promise<void> {
-  await mkdir(directory, { recursive: true });
+export async function writeSnapshot(directory: string, snapshot: Snapshot, beforeRename?: () => void): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: OWNER_ALL });
   const text = `${JSON.stringify(toJson({ format: FORMAT, ...snapshot }))}\n`;
-  await writeWhole(join(directory, SNAPSHOT_FILE), text);
+  await writeWhole(join(directory, SNAPSHOT_FILE), text, undefined, beforeRename);
 }
 
 /**

@@ -3,7 +3,8 @@ import { chmodSync, existsSync, lchownSync, lstatSync, mkdirSync, statSync } fro
 import { dirname, resolve } from 'node:path';
 
 const ROOT = 0;
-const OWNER_ALL = 0o700;
+/** The mode of the folders in which Muster keeps its state. */
+export const OWNER_ALL = 0o700;
 const OWNER_READ_WRITE = 0o600;
 const OTHERS_WRITE = 0o002;
 

@@ -6,6 +6,7 @@ import { encodeLike } from './encode-text.ts';
 import { whenFree } from './in-use.ts';
 import { whileLocked } from './lock.ts';
 import { codeOf, readIfExists } from './read.ts';
+import { temporaryPathFor } from './temporary.ts';
 
 /** The mode of new files. Only the owner has access, because they may contain credentials. */
 const FILE_MODE = 0o600;
@@ -16,14 +17,18 @@ const FILE_MODE = 0o600;
  * allows that. A file that is itself a mount point is written in place.
  *
  * @param mode the permissions if the file is new
+ * @param beforeRename runs at the last moment at which the old content exists, and keeps that by throwing
  * @throws {Error} from `node:fs`
  */
-export async function writeWhole(path: string, text: string | Uint8Array, mode = FILE_MODE): Promise<void> {
+export async function writeWhole(
+  path: string,
+  text: string | Uint8Array,
+  mode = FILE_MODE,
+  beforeRename?: () => void,
+): Promise<void> {
   const target = await realpath(path).catch(() => path);
   const former = await stat(target).catch(() => undefined);
-  const fresh = `${target}.${process.pid}`;
-  // A killed process with the same process id may have left its temporary file behind.
-  await rm(fresh, { force: true });
+  const fresh = temporaryPathFor(target);
   try {
     const file = await open(fresh, 'wx', mode);
     try {
@@ -38,6 +43,7 @@ export async function writeWhole(path: string, text: string | Uint8Array, mode =
     } finally {
       await file.close();
     }
+    beforeRename?.();
     await whenFree(async () => rename(fresh, target)).catch(async (error: unknown) => {
       // A file that is mounted into a container can only be written in place.
       if (codeOf(error) !== 'EBUSY') throw error;

@@ -3,19 +3,23 @@ import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { nodeId, unixMillis, type Version } from '../../../src/base/brands.ts';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { REVOCATION, revocationContent } from '../../../src/directives/revocation.ts';
 import { type Clock, systemClock } from '../../../src/node/clock.ts';
 import { keepCertificate } from '../../../src/node/renewed-certificate/kept.ts';
+import { replaceSnapshot } from '../../../src/node/snapshot/replace-snapshot.ts';
+import { writeSnapshot } from '../../../src/node/snapshot/snapshot.ts';
+import type { Directive } from '../../../src/store/directive.ts';
 import { namesAt, startNode, type TestNode, untilAllList } from '../../helpers/directives/directive-nodes.ts';
-import { PolicyAuthor } from '../../helpers/directives/policy-author.ts';
+import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { asOrdinaryUser } from '../../helpers/general/ordinary-user.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { makeCa } from '../../helpers/platform/certificates.ts';
 
 const author = new PolicyAuthor();
 const keys = [author];
+const EMPTY = { mesh: MESH, nodeId: nodeId('eu'), version: 1 as Version, records: [] };
 const PATIENTLY = { timeout: HANG_MS };
 
 async function newFolder(): Promise<string> {
@@ -102,6 +106,60 @@ describe('a start with a wrong clock', () => {
     const eu = await startNode('eu', { keys, dataDir, clock });
     await untilAllList([eu, await startNode('us', { keys, clock, join: eu.node.address })], 2);
     await expect.poll(async () => storedIn(dataDir), PATIENTLY).toEqual(['gone', 'us']);
+  });
+});
+
+async function namesIn(dataDir: string): Promise<readonly string[]> {
+  const { directives = [] } = JSON.parse(await readFile(join(dataDir, 'snapshot.json'), 'utf8'));
+  return (directives as Directive[]).map(({ name }) => name).toSorted();
+}
+
+describe('two nodes with one data folder', () => {
+  test('a write keeps what the other has stored, and the writer obeys it', async () => {
+    const dataDir = await newFolder();
+    const [one, other] = [await startNode('eu', { keys, dataDir }), await startNode('eu', { keys, dataDir })];
+    await one.node.addDirectives([revocationOf('us')]);
+    await one.node.stop();
+    await other.node.addDirectives([revocationOf('ap')]);
+    expect([await namesIn(dataDir), namesAt(other)]).toEqual([
+      ['ap', 'us'],
+      ['ap', 'us'],
+    ]);
+  });
+
+  test('the write at the stop keeps the newest directive of a name, and none that is forged or untrusted', async () => {
+    const dataDir = await newFolder();
+    const { node } = await startNode('eu', { keys, dataDir });
+    await node.addDirectives([author.sign('older', { version: 1 }), author.sign('newer', { version: 2 })]);
+    await node.writeSnapshot();
+    const directives = [
+      author.sign('older', { version: 2 }),
+      author.sign('newer', { version: 1 }),
+      { ...author.sign('signed'), name: 'forged' },
+      { ...author.sign('newer'), version: 3 },
+      author.sign('other-mesh', {}, 'other'),
+      new PolicyAuthor().sign('untrusted'),
+    ];
+    await writeSnapshot(dataDir, { ...EMPTY, directives });
+    await node.stop();
+    expect(await namesIn(dataDir)).toEqual(['newer', 'older']);
+    const restarted = await startNode('eu', { keys, dataDir });
+    expect([...restarted.node.directives.values()].map(({ version }) => version)).toEqual([2, 2]);
+  });
+
+  test('a write starts over if the other has written since the file was read', async () => {
+    const dataDir = await newFolder();
+    const pending = [author.sign('meanwhile')];
+    await replaceSnapshot(dataDir, async (stored) => {
+      if (pending.length > 0) await writeSnapshot(dataDir, { ...EMPTY, directives: pending.splice(0) });
+      return { ...EMPTY, directives: [...stored, author.sign('own')] };
+    });
+    expect([await namesIn(dataDir), await readdir(dataDir)]).toEqual([['meanwhile', 'own'], ['snapshot.json']]);
+  });
+
+  test('a file that cannot be read is not replaced', async () => {
+    const { dataDir } = await withUnreadableSnapshot(0o777);
+    await expect(asOrdinaryUser(async () => replaceSnapshot(dataDir, () => EMPTY))).rejects.toThrow('EACCES');
   });
 });
 

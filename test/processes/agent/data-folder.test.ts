@@ -1,4 +1,5 @@
-import { chmod, copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { spawnSync } from 'node:child_process';
+import { chmod, copyFile, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { LOCAL_METADATA_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
@@ -119,6 +120,49 @@ test('muster agent: a revoked cluster stays out after all agents have restarted,
     await rm(mesh.path(`${FOLDER}/us`), { recursive: true });
     await expectRefused(await start(mesh, 'eu'), await start(mesh, 'us'));
   }
+});
+
+test.each(['SIGTERM', 'SIGKILL'] as const)(
+  'muster agent: a second agent on the same data folder keeps a revocation, after the first got %s',
+  async (signal) => {
+    const mesh = await InvitedMesh.init({});
+    for (const id of ['eu', 'us']) await mesh.invite(id, {});
+    const [eu, us] = [await agent(mesh, 'eu'), await agent(mesh, 'us')];
+    await eu.waitFor(allHealthy('eu', 'us'), HANG_MS, 'both have joined');
+    const second = await agent(mesh, 'eu', ['--gossip-bind', await closedAddress()]);
+    // While it is suspended, the second agent cannot learn of the revocation by gossip.
+    second.kill('SIGSTOP');
+    await outputOf(['revoke', 'us', '--yes', '--dir', mesh.path('acme'), '--http', eu.http]);
+    eu.kill(signal);
+    await Promise.all([eu.exited, stop(us)]);
+    second.kill('SIGCONT');
+    await stop(second);
+    await rm(mesh.path(`${FOLDER}/us`), { recursive: true });
+    await expectRefused(await agent(mesh, 'eu'), await agent(mesh, 'us'));
+  },
+);
+
+test('muster agent: only its user can enter the folders that it creates', async () => {
+  const mesh = await InvitedMesh.init({});
+  await mesh.invite('eu', {});
+  await stop(await agent(mesh, 'eu'));
+  await stop(await agent(mesh, 'eu', ['--data-dir', mesh.path('own/data')]));
+  for (const folder of ['home/.local', 'home/.local/state', `${FOLDER}/eu`, 'own', 'own/data'])
+    expect([folder, (await stat(mesh.path(folder))).mode & 0o777]).toEqual([folder, 0o700]);
+});
+
+test('muster agent: a start deletes the temporary file of a writer that was killed', async () => {
+  const mesh = await InvitedMesh.init({});
+  await mesh.invite('eu', {});
+  await stop(await agent(mesh, 'eu'));
+  const folder = mesh.path(`${FOLDER}/eu`);
+  const write = `const { writeWhole } = await import('./src/platform/files/write.ts');
+    await writeWhole(process.argv[1], 'new', undefined, () => process.kill(process.pid, 'SIGKILL'));`;
+  spawnSync(process.execPath, ['--input-type=module', '--eval', write, `${folder}/snapshot.json`]);
+  const [leftover, ...others] = (await readdir(folder)).filter((name) => name.endsWith('.tmp'));
+  expect([leftover, others]).toEqual([expect.any(String), []]);
+  await agent(mesh, 'eu');
+  expect(await readdir(folder)).not.toContain(leftover);
 });
 
 test('muster agent: a replica, an agent without certificates and --print-config write nothing', async () => {
