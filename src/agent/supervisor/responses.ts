@@ -1,5 +1,5 @@
-import { EVENT_STREAM, eventsInPlaceOf503 } from '../../http/api/watch/reconnection.ts';
 import type { ErrorBody } from '../../http/middleware/errors.ts';
+import { EVENT_STREAM, isOfEventSource, unavailableEvents } from '../../http/middleware/reconnection.ts';
 import type { Reports } from './messages.ts';
 
 const PHRASES = { 200: 'OK', 404: 'Not Found', 503: 'Service Unavailable' } as const;
@@ -31,8 +31,9 @@ export interface AgentView {
 
 /** The response on the HTTP port while the agent does not hold it. */
 export async function respondForAgent(request: PlainRequest, agent: AgentView): Promise<PlainResponse> {
-  const events = eventsInPlaceOf503(request.path + request.query, request.accept);
-  if (events !== undefined) return { status: 200, contentType: EVENT_STREAM, text: events };
+  if (isOfEventSource(request.path + request.query, request.accept)) {
+    return { status: 200, contentType: EVENT_STREAM, text: unavailableEvents() };
+  }
   return (await probe(request, agent)) ?? unavailable(request, agent);
 }
 

@@ -14,6 +14,8 @@ export interface Authentication {
   readonly tokens?: { readonly current: TokenSet } | undefined;
   readonly jwt?: JwtPrincipals | undefined;
   readonly sessions: Pick<Sessions, 'secret' | 'begin' | 'read' | 'end'>;
+  /** The files whose reload can withdraw a token or a session key. */
+  readonly files?: readonly { onReload(listener: () => void): unknown }[];
   /**
    * Whether these are the credentials of the readers' port: the read-only port for other pods, which is usually behind
    * an ingress.

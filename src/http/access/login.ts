@@ -10,6 +10,7 @@ import { freeCookieName } from '../middleware/cookie-slots.ts';
 import { askedPage, withBasePath } from '../middleware/return-page.ts';
 import { sendPage } from '../ui/page.ts';
 import { type Authentication, checkToken, ownSession, refused } from './authenticator.ts';
+import type { OpenRequests } from './open-requests.ts';
 
 const LOGIN_PATH = '/login';
 export const LOGOUT_PATH = '/logout';
@@ -17,6 +18,7 @@ export const LOGOUT_PATH = '/logout';
 interface LoginOptions extends CookieScope {
   readonly authentication: Authentication;
   readonly metrics: Metrics;
+  readonly requests: OpenRequests;
 }
 
 /** Registers session and CSRF cookies. Must come before the guard, which reads them. */
@@ -33,13 +35,16 @@ export function registerCookies(app: FastifyInstance, { sessions }: Authenticati
 }
 
 /** Registers the login and logout routes for browsers. Programs send their token with each request instead. */
-export function registerLogin(app: FastifyInstance, { authentication, metrics, ...scope }: LoginOptions): void {
+export function registerLogin(app: FastifyInstance, options: LoginOptions): void {
+  const { authentication, metrics, requests, ...scope } = options;
   const baseName = cookieName('muster-session', scope);
   /** Ends the browser's session at this server, if it has one, and returns the name of its cookie. */
-  const endSession = ({ cookies }: FastifyRequest): string | undefined => {
-    const own = ownSession(cookies, baseName, authentication);
-    if (own !== undefined) authentication.sessions.end(own.session);
-    return own?.name;
+  const endSession = (request: FastifyRequest): string | undefined => {
+    const own = ownSession(request.cookies, baseName, authentication);
+    if (own === undefined) return undefined;
+    authentication.sessions.end(own.session);
+    requests.endSession(own.session.id, request);
+    return own.name;
   };
   app.register(formbody);
   app.get(LOGIN_PATH, { schema: { hide: true } }, async (request, reply) => {

@@ -19,6 +19,7 @@ import { hideIgnoredUpgrades, offersIgnoredUpgrade } from './ignored-upgrades.ts
 import { registerCors } from './origin.ts';
 import { reportProxyHeaders } from './proxy-protocol.ts';
 import { type ClientOf, type RateLimit, registerRateLimit } from './rate-limit.ts';
+import { registerReconnection } from './reconnection.ts';
 import { randomRequestId, requestIdOf } from './request-id.ts';
 import { createRequestReport } from './request-report.ts';
 import { registerRouting, routable, withoutBasePath } from './routing.ts';
@@ -139,6 +140,7 @@ export function createServer(options: ServerOptions): FastifyInstance {
     done();
   });
   app.setErrorHandler(async (thrown, request, reply) => answerError(thrown, request, reply, options));
+  registerReconnection(app);
   registerSecurityHeaders(app, certificate !== undefined);
   reportProxyHeaders(app.server, logger);
   // Add these listeners after `reportProxyHeaders`, which delays all earlier listeners, and before the limits, which

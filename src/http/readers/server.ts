@@ -8,13 +8,13 @@ import { connectionShare } from '../../platform/net/descriptors.ts';
 import { everySecond } from '../../platform/net/every-second.ts';
 import { bindServer } from '../../platform/net/listen.ts';
 import { ownSession } from '../access/authenticator.ts';
-import { closeRevokedRequests, type TokenSet } from '../access/tokens.ts';
+import type { TokenSet } from '../access/tokens.ts';
 import { createHttpApp, type HttpAppOptions } from '../app.ts';
 import { bearerToken } from '../middleware/access.ts';
 import { httpConnections } from '../middleware/connections.ts';
 import { allowOnlyReaderRoutes } from './routes.ts';
 import { readerSessions } from './sessions.ts';
-import { READER_TOKENS, type ReaderTokens, readReaderTokens } from './tokens.ts';
+import { NO_READERS, READER_TOKENS, type ReaderTokens, readerTokensIn } from './tokens.ts';
 
 /** These limits keep a flood within a sidecar's memory, and leave time for gossip. */
 const MAX_CONNECTIONS = 512;
@@ -49,8 +49,10 @@ export class ReadersServer {
 
   static async open(bind: HostPort, folder: string, options: HttpAppOptions): Promise<ReadersServer> {
     // A watch of the folder would miss a file that is rewritten in place, so each update reads them all.
-    const source = { paths: [], load: async () => readReaderTokens(folder) };
-    const tokens = new Reloaded(source, await source.load(), READER_TOKENS, options.logger, options.metrics);
+    const source = { paths: [], load: readerTokensIn(folder) };
+    // After a passing error, the first update reads the tokens.
+    const first = await source.load().catch(() => NO_READERS);
+    const tokens = new Reloaded(source, first, READER_TOKENS, options.logger, options.metrics);
     const logHints = (): void => {
       for (const hint of tokens.current.hints) options.logger.warn({ code: 'HTTP_READERS_PROBLEM' }, hint);
     };
@@ -77,6 +79,7 @@ export class ReadersServer {
 
   async close(): Promise<void> {
     this.#stopUpdates?.();
+    this.#tokens.close();
     await this.#updating;
     this.#closing ??= this.app.close();
     await this.#closing;
@@ -101,7 +104,6 @@ export class ReadersServer {
 
 function createReadersApp(loaded: Reloaded<ReaderTokens>, options: HttpAppOptions): FastifyInstance {
   const tokens = {
-    onReload: loaded.onReload,
     get current(): TokenSet {
       return loaded.current.set;
     },
@@ -110,10 +112,10 @@ function createReadersApp(loaded: Reloaded<ReaderTokens>, options: HttpAppOption
   // If file descriptors are scarce, this port gets a quarter as many connections as the other HTTP listeners get
   // together.
   const connections = Math.ceil(connectionShare(4 * MAX_CONNECTIONS) / 4);
-  const app = createHttpApp({
+  return createHttpApp({
     ...options,
     restrictRoutes: allowOnlyReaderRoutes,
-    authentication: { tokens, sessions, isForReaders: true },
+    authentication: { tokens, sessions, files: [loaded], isForReaders: true },
     connections: httpConnections(options.logger, { connections, spared: connections / 4, heldBytes: MAX_HELD_BYTES }),
     watching: { maxWatchers: MAX_WATCHERS },
     // Behind an ingress or a service mesh all readers have one address, so the quotas are per token.
@@ -123,6 +125,4 @@ function createReadersApp(loaded: Reloaded<ReaderTokens>, options: HttpAppOption
       return ownSession(server.parseCookie(cookie), 'muster-session', { tokens, sessions })?.session.token;
     },
   });
-  closeRevokedRequests(app, tokens);
-  return app;
 }

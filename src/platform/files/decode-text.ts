@@ -28,6 +28,14 @@ export function decodeText(content: Uint8Array): Result<string, string> {
 }
 
 /**
+ * Decodes what can be made out of a file that {@link decodeText} refuses, with LF as its line ends. The result serves
+ * only to find out what the file still has.
+ */
+export function decodeDamaged(content: Uint8Array): string {
+  return legacyHookDecode(content).replaceAll('\0', '').replaceAll(/\r\n?/g, '\n');
+}
+
+/**
  * Whether lines in UTF-8 were appended to a file in UTF-16, as by `>>`. They decode to nonsense without a line end, so
  * a comment would swallow them. Such a file ends in half a character, or in a line feed that the text lacks.
  */

@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import { httpConnections } from '../../http/middleware/connections.ts';
 import { listen } from '../../http/middleware/server.ts';
 import type { AuthConfig } from '../../platform/config/auth.ts';
-import { ReloadedFile } from '../../platform/files/reloaded-file.ts';
+import { openCredentialFile } from '../../platform/files/credential-file.ts';
 import type { KubernetesAccess } from '../../platform/kubernetes/access.ts';
 import { KubernetesClient } from '../../platform/kubernetes/client.ts';
 import type { ServerMetrics } from '../../platform/observability/server-metrics.ts';
@@ -137,7 +137,7 @@ async function openFiles(config: AuthConfig, logger: Logger, metrics: ServerMetr
     usersFile:
       usersFile === undefined
         ? undefined
-        : await ReloadedFile.open(usersFile, usersFileFor(grantableRoles), logger, metrics),
+        : await openCredentialFile(usersFile, usersFileFor(grantableRoles), logger, metrics),
     certificate: await openMeshCertificate(config, logger, metrics),
     publicCertificate: await openPublicCertificate(config, logger, metrics),
     frontend:

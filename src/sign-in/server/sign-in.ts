@@ -1,4 +1,4 @@
-import type { ReloadedFile } from '../../platform/files/reloaded-file.ts';
+import type { Reloaded } from '../../platform/files/reloaded-file.ts';
 import { IdentitySources } from '../auth/identity/identity.ts';
 import type { Access } from '../auth/identity/parse-access.ts';
 import { checkAdmission } from '../auth/operator/admission.ts';
@@ -16,7 +16,7 @@ export type SignInParts = Awaited<ReturnType<typeof openSignIn>>;
 /** Wires the parts that decide who may sign in, and that keep the sessions in the cluster in line with those rules. */
 export async function openSignIn(
   { config, held, api, logger, ended }: ServerContext,
-  usersFile: ReloadedFile<Access> | undefined,
+  usersFile: Reloaded<Access> | undefined,
 ) {
   const blocks = new Blocks(held);
   const isReady = (): boolean => operator.isReady;
@@ -31,9 +31,14 @@ export async function openSignIn(
   );
   const effective = await EffectiveSources.open({ config, held, logger, ended, usersFile, sessions });
   const sources = new IdentitySources(effective, blocks);
+  const ofSessions = {
+    get current() {
+      return effective.ofSessions;
+    },
+  };
   const operator = new Operator({
     store,
-    sources,
+    sources: new IdentitySources(ofSessions, blocks),
     settings: config,
     logger,
     admission: async () => checkAdmission(api, config),

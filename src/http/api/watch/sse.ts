@@ -1,11 +1,11 @@
 import { Readable } from 'node:stream';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { HttpError } from '../../middleware/errors.ts';
 import { acceptedType } from '../../middleware/negotiation.ts';
 import { quotaHolderOf } from '../../middleware/rate-limit.ts';
+import { EVENT_STREAM, retryField } from '../../middleware/reconnection.ts';
 import { parameter, parseMemberQuery } from '../member-query.ts';
 import type { Cursor, Watcher, WatchHub } from './hub.ts';
-import { EVENT_STREAM, eventsInPlaceOf503, retryField } from './reconnection.ts';
 import { type EndReason, encodeServerSent, SharedFrames } from './watch-event.ts';
 
 export type ServeWatch = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>;
@@ -17,15 +17,6 @@ export function asksToWatch(query: unknown): boolean {
     throw new HttpError('BAD_WATCH', 'watch: must be true or false, and may be given only once');
   }
   return value === 'true';
-}
-
-/** Turns a 503 for an EventSource into an event, whichever hook or route has caused it. */
-export function registerReconnection(app: FastifyInstance): void {
-  app.addHook('onSend', ({ url, headers }, reply, payload, done) => {
-    const events = reply.statusCode === 503 ? eventsInPlaceOf503(url, headers.accept) : undefined;
-    if (events !== undefined) reply.code(200).type(EVENT_STREAM).removeHeader('retry-after');
-    done(null, events ?? payload);
-  });
 }
 
 /** Serves watches of the memberlist as server-sent events. */

@@ -5,6 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestAsyncHookH
 import type { Logger } from 'pino';
 import * as z from 'zod';
 import { invariant } from '../../../base/invariant.ts';
+import { Listeners } from '../../../base/listeners.ts';
 import {
   CookieSessions,
   cookieName,
@@ -16,6 +17,7 @@ import { findSession, freeCookieName } from '../../../http/middleware/cookie-slo
 import { answerError } from '../../../http/middleware/error-answers.ts';
 import { HttpError } from '../../../http/middleware/errors.ts';
 import { preferredRepresentation } from '../../../http/middleware/negotiation.ts';
+import { isOfEventSource } from '../../../http/middleware/reconnection.ts';
 import { askedPage, withBasePath } from '../../../http/middleware/return-page.ts';
 import { writeAudit } from '../../../platform/observability/audit.ts';
 import {
@@ -92,8 +94,11 @@ export interface Login {
    * @throws {HttpError} as {@link IdentitySources.identify}, and NO_GRANT
    */
   readonly identify: (request: FastifyRequest) => Promise<Identity>;
-  /** Calls `end` as soon as the sender of a request is blocked, unless `closed` has aborted before. */
-  readonly endWithBlock: (request: FastifyRequest, closed: AbortSignal, end: () => void) => void;
+  /**
+   * Calls `end` as soon as the sender of a request is blocked, is refused by changed users or rules, or logs out at
+   * this replica, unless `closed` has aborted before.
+   */
+  readonly follow: (request: FastifyRequest, closed: AbortSignal, end: () => void) => void;
 }
 
 /** Lets people log in with their browser. */
@@ -101,6 +106,8 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
   const { sources, provider, secure, secret, basePath, logouts, persons, signIns, logger } = options;
   const sessions = new CookieSessions<LoginCookie>(LIFETIME_MS, Date.now, () => `page ${secret()}`);
   const quota = new LoginQuota();
+  /** Its event is the id of a login that has logged out at this replica. */
+  const loggedOut = new Listeners<string>();
   const scope = { secure, basePath: '' };
   const baseName = cookieName('muster-page', scope);
   const againName = cookieName('muster-again', scope);
@@ -132,8 +139,18 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     return session === undefined ? ownName(request) !== undefined : logouts.lists(session);
   };
 
-  const endWithBlock: Login['endWithBlock'] = (request, closed, end) => {
-    const user = request.requester ?? readCookie(request);
+  const follow: Login['follow'] = (request, closed, end) => {
+    if (closed.aborted) return;
+    const session = readCookie(request);
+    const stopLogouts = loggedOut.add((id) => {
+      if (id === session?.id) end();
+    });
+    const stopChanges = sources.onChange?.(() => void endIfRefused(identify, request, closed, end));
+    closed.addEventListener('abort', () => {
+      stopLogouts();
+      stopChanges?.();
+    });
+    const user = request.requester ?? session;
     if (user !== undefined) sources.blocks.follow(user, closed, end);
   };
 
@@ -154,6 +171,8 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     writeAudit(logger, record, 'logout in a browser');
     const removed = session.person === 'stored' ? persons.remove(session) : undefined;
     await waitBriefly(Promise.all([logouts.add(session, origin), signIns.signOutElsewhere(session, origin), removed]));
+    // End the watches last, because a page that loses its watch may reload, and so abandon the request for the logout.
+    loggedOut.notify(session.id);
   };
 
   const askAgain: Login['askAgain'] = (request, reply) => {
@@ -251,6 +270,10 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
       // down.
       return toLogin(request, reply.clearCookie(againName, cookieFields));
     }
+    // A login that is only waiting for the list of logouts is not refused, or its EventSource would give up for good.
+    if (!logouts.isKnown && isOfEventSource(request.url, request.headers.accept) && readCookie(request) !== undefined) {
+      throw new HttpError('API_SERVER_UNAVAILABLE', 'This sign-in server has not read the logouts yet.');
+    }
     const identity = isNavigation(request) ? await sources.find(request) : await sources.identify(request);
     if (identity === undefined) {
       if (!hasLoggedOut(request)) return toLogin(request, reply);
@@ -263,7 +286,7 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
     request.identity = identity;
     return undefined;
   };
-  return { admit, sessionOf, askAgain, identify, endWithBlock };
+  return { admit, sessionOf, askAgain, identify, follow };
 }
 
 /**
@@ -272,12 +295,18 @@ export function registerLogin(app: FastifyInstance, options: LoginOptions): Logi
  */
 export function endWithLogin(login: Login, request: FastifyRequest, closed: AbortSignal, end: () => void): void {
   if (closed.aborted) return;
-  const check = async (): Promise<void> => {
-    if ((await hasLoginEnded(async () => login.identify(request))) && !closed.aborted) end();
-  };
-  const checking = setInterval(() => void check(), LOGIN_CHECK_MS).unref();
+  const checking = setInterval(() => void endIfRefused(login.identify, request, closed, end), LOGIN_CHECK_MS).unref();
   closed.addEventListener('abort', () => clearInterval(checking));
-  login.endWithBlock(request, closed, end);
+  login.follow(request, closed, end);
+}
+
+async function endIfRefused(
+  identify: Login['identify'],
+  request: FastifyRequest,
+  closed: AbortSignal,
+  end: () => void,
+): Promise<void> {
+  if ((await hasLoginEnded(async () => identify(request))) && !closed.aborted) end();
 }
 
 async function waitBriefly(work: Promise<unknown>): Promise<void> {

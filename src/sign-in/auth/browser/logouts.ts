@@ -53,6 +53,11 @@ export class Logouts {
     return this.#listed === undefined ? begunAt < this.#startedAt : this.lists(user);
   }
 
+  /** False until the list has been read once. */
+  get isKnown(): boolean {
+    return this.#listed !== undefined;
+  }
+
   /** Whether a login is known to have logged out. */
   lists(user: LoggedInUser): boolean {
     return this.#listed?.has(markerName('logout', user, user.login.id)) === true;

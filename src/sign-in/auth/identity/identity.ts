@@ -108,18 +108,26 @@ export interface IdentitySource {
   personOf?(user: KnownUser): Person | undefined;
 }
 
+interface SourceList {
+  readonly current: readonly IdentitySource[];
+  /** Registers a listener for changes of the users and rules, and returns a function that removes it. */
+  readonly onChange?: (listener: () => void) => () => void;
+}
+
 /**
  * All identity sources of an auth server. Every user is identified through this class, so it also enforces blocks,
  * which override all grants.
  */
 export class IdentitySources {
   readonly blocks: Blocks;
-  readonly #list: { readonly current: readonly IdentitySource[] };
+  readonly onChange: SourceList['onChange'];
+  readonly #list: SourceList;
 
   /** @param list the sources, which the policy may change */
-  constructor(list: { readonly current: readonly IdentitySource[] }, blocks = new Blocks()) {
+  constructor(list: SourceList, blocks = new Blocks()) {
     this.blocks = blocks;
     this.#list = list;
+    this.onChange = list.onChange;
   }
 
   get info(): readonly SourceInfo[] {

@@ -56,8 +56,8 @@ export const USER = z
   });
 
 const FILE = z.strictObject({
-  // Accept a user whose credentials were deleted, who then cannot sign in. An error would keep the previous file in
-  // use, including those credentials.
+  // Accept a user whose credentials were deleted, who then cannot sign in. An error would hold back the other
+  // changes of the file.
   users: writtenList(USER, MOST.users, ({ token, tokenSha256, ...others }) => {
     const isDeleted = !token && !tokenSha256 && (token !== undefined || tokenSha256 !== undefined);
     return isDeleted && !others['publicKey']
@@ -88,6 +88,11 @@ export interface Access {
   readonly rules: readonly ClaimRule[];
   /** The first line of a users file with a lone `!`, which its author meant as "not" but YAML has dropped. */
   readonly negationLine?: number | undefined;
+  /**
+   * The users and rules that a missing users file had last. They admit nobody, but they keep their sessions from being
+   * deleted.
+   */
+  readonly suspended?: Access;
 }
 
 /**
@@ -98,7 +103,7 @@ export function* parseAccess(
   text: string,
   grantableRoles?: readonly string[],
 ): Generator<void, Result<Access, string>> {
-  // Refuse an empty file. A shell truncates a file before it writes it, and loading it then would end all sessions.
+  // Refuse an empty file. A shell leaves one if the command that writes it fails, which must not delete all sessions.
   if (text.trim() === '') return err('it is empty: write "users: []" to admit nobody');
   const reader = new AccessReader(withGrantableRoles(FILE, grantableRoles));
   for (const piece of piecesOf(text)) {

@@ -2,24 +2,25 @@ import type { FastifyRequest } from 'fastify';
 import { bearerToken } from '../../../http/middleware/access.ts';
 import { HttpError } from '../../../http/middleware/errors.ts';
 import { NEGATION_DROPPED } from '../../../platform/config/yaml.ts';
+import { atOnce, type CredentialFileKind, withPauses } from '../../../platform/files/credential-file.ts';
 import { MAX_BYTES } from '../../../platform/files/limits.ts';
-import { atOnce, type FileKind } from '../../../platform/files/reloaded-file.ts';
 import { digestOf } from '../../../platform/security/tokens.ts';
+import { NO_ACCESS } from '../policy/effective-access.ts';
 import type { Identity, IdentitySource } from './identity.ts';
 import { ListedUsers } from './listed-users.ts';
 import { type Access, parseAccess } from './parse-access.ts';
+import { remainingAccess } from './remaining-access.ts';
 
 /** @param grantableRoles `auth.grantableRoles` of the installation */
-export function usersFileFor(grantableRoles?: readonly string[]): FileKind<Access> {
+export function usersFileFor(grantableRoles?: readonly string[]): CredentialFileKind<Access> {
   return {
     name: 'users file',
     what: 'users',
     maxBytes: MAX_BYTES.users,
-    // Wait until the file has stopped changing. A half-written file is often valid, but lacks users or a grant's
-    // namespaces.
-    settleMs: 500,
     parse: (text) => atOnce(parseAccess(text, grantableRoles)),
     parseInSteps: (text) => parseAccess(text, grantableRoles),
+    stillIn: async (former, text) => withPauses(remainingAccess(former, text)),
+    nobody: (current) => ({ ...NO_ACCESS, suspended: current.suspended ?? current }),
     reloaded: ({ byName }) => ({ code: 'USERS_RELOADED', count: byName.size }),
     unusable: { code: 'USERS_UNUSABLE' },
     warningOf: ({ negationLine: line }) =>

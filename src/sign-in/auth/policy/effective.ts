@@ -38,6 +38,8 @@ interface EffectiveOptions {
 interface Provider {
   readonly settings: ProviderSettings;
   readonly source: OidcSource;
+  /** The same source with the rules for {@link EffectiveSources.ofSessions}. */
+  readonly ofSessions: OidcSource;
   readonly check: ProviderCheck;
   readonly replaced: AbortController;
 }
@@ -58,6 +60,8 @@ export class EffectiveSources {
   readonly #tailscale: readonly IdentitySource[];
   #labels: Settings['labels'];
   #access = NO_ACCESS;
+  /** Differs from {@link #access} only while the users file is missing. */
+  #sessionAccess = NO_ACCESS;
   /**
    * The inputs from which {@link #access} was last built. They save rebuilding it for directives such as blocks, which
    * do not affect it.
@@ -97,6 +101,16 @@ export class EffectiveSources {
     return [...oidc, ...this.#tokens, ...(acceptsKeys ? [this.#keys] : []), ...this.#tailscale];
   }
 
+  /**
+   * The sources that decide which sessions are deleted. They identify nobody. While the users file is missing, they go
+   * by its last content, because a mistake must not delete everybody's sessions.
+   */
+  get ofSessions(): readonly IdentitySource[] {
+    if (this.#sessionAccess === this.#access) return this.current;
+    const oidc = this.#provider === undefined ? [] : [this.#provider.ofSessions];
+    return [...oidc, new UsersFileSource(() => this.#sessionAccess), ...this.#tailscale];
+  }
+
   get provider(): ProviderSettings | undefined {
     return this.#provider?.settings;
   }
@@ -124,8 +138,9 @@ export class EffectiveSources {
   /** Why new logins fail: the identity provider is unusable, or the server knows no users. */
   get loginProblem(): string | undefined {
     if (this.#provider !== undefined) return this.#provider.check.loginProblem;
-    const hasUsers = this.#policy.policy !== undefined || this.#tokens.length + this.#tailscale.length > 0;
-    return hasUsers
+    const hasOthers = this.#policy.policy !== undefined || this.#tailscale.length > 0;
+    if (!hasOthers && this.#sessionAccess !== this.#access) return 'its users file is missing, empty or unreadable';
+    return hasOthers || this.#tokens.length > 0
       ? undefined
       : (this.problem ?? 'it knows no users: run "muster policy apply", or set auth.usersFile');
   }
@@ -171,6 +186,8 @@ export class EffectiveSources {
     this.#inputs = inputs;
     const ofPolicy = policy === undefined ? NO_ACCESS : accessAt(policy, { id: config.nodeId, labels: this.#labels });
     this.#access = withUsersFile(ofPolicy, usersFile?.current ?? NO_ACCESS);
+    const suspended = usersFile?.current.suspended;
+    this.#sessionAccess = suspended === undefined ? this.#access : withUsersFile(ofPolicy, suspended);
     this.#use(config.oidc ?? (policy?.oidc && { ...policy.oidc, ...config.oidcOverrides }));
     if (held.isLoaded) this.#warnOfClaims();
     this.#listeners.notify();
@@ -197,7 +214,8 @@ export class EffectiveSources {
     const { logger, ended } = this.#options;
     const replaced = new AbortController();
     const source = new OidcSource({ ...settings, ...this.#proven, rules: () => this.#access.rules });
+    const ofSessions = new OidcSource({ ...settings, ...this.#proven, rules: () => this.#sessionAccess.rules });
     const check = new ProviderCheck(settings, logger, AbortSignal.any([ended, replaced.signal]));
-    return { settings, source, check, replaced };
+    return { settings, source, ofSessions, check, replaced };
   }
 }

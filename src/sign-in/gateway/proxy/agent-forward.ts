@@ -94,9 +94,12 @@ export function registerForwarding(app: FastifyInstance, agent: AuthConfig['agen
 
   async function forward(request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
     const { id, identity, ip } = request;
+    const credentials = await agentCredentials(agent).catch(() => {
+      throw new HttpError('AGENT_UNAVAILABLE', 'The sign-in server cannot read the token file of its agent.');
+    });
     const headers = {
       ...chosenFields(request.headers, REQUEST_FIELDS),
-      ...(await agentCredentials(agent)),
+      ...credentials,
       'x-forwarded-for': ip,
       'x-request-id': id,
       [VISITOR_HEADER]: identity === null ? 'session' : 'other',

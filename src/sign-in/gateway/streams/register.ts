@@ -31,7 +31,7 @@ export function registerLive(app: FastifyInstance, { login, agent, ...options }:
     begin: (socket, request) => {
       const { ip } = request;
       const identify = async () => login.identify(request);
-      login.endWithBlock(request, socket.closed, () => socket.endLogin());
+      login.follow(request, socket.closed, () => socket.endLogin());
       const members = new MemberWatches(socket, agent, ip);
       const clusters = new ClusterChannels({
         ...options,

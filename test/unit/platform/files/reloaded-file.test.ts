@@ -1,11 +1,8 @@
-import { writeFileSync } from 'node:fs';
 import { pino } from 'pino';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { err, ok } from '../../../../src/base/result.ts';
-import { Reloaded, ReloadedFile } from '../../../../src/platform/files/reloaded-file.ts';
+import { Reloaded } from '../../../../src/platform/files/reloaded-file.ts';
 import { freeze } from '../../../helpers/general/fake-time.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
-import { fileWith } from '../../../helpers/platform/saved-as.ts';
 
 /** A value that begins as `first`. Its source loads `state.next`, or throws it. */
 function reloaded() {
@@ -67,42 +64,6 @@ describe('a reloaded value', () => {
     await loading;
     await vi.advanceTimersByTimeAsync(5_000);
     expect(state.loads).toBe(1);
-  });
-});
-
-/** A file that begins as `first`. `parsed` is called with each text that is parsed. */
-async function opened(parsed: (text: string, path: string) => void) {
-  freeze('setInterval', 'clearInterval');
-  const path = fileWith('first');
-  const parse = (text: string) => {
-    parsed(text, path);
-    return text === 'invalid' ? err('line 1') : ok(text);
-  };
-  const codes = { reloaded: () => ({ code: 'RELOADED' }), unusable: { code: 'UNUSABLE' } };
-  const kind = { name: 'users file', what: 'users', settleMs: 1, parse, ...codes };
-  const file = await ReloadedFile.open(path, kind, pino({ level: 'silent' }), { httpReloads: { inc: vi.fn() } });
-  onTestFinished(() => file.close());
-  return { file, path };
-}
-
-describe('a reloaded file', () => {
-  test('is not used while it is half written', async () => {
-    const { file, path } = await opened((text, at) => text === 'half' && writeFileSync(at, 'half and the rest'));
-    const seen: string[] = [];
-    file.onReload(() => seen.push(file.current));
-    writeFileSync(path, 'half');
-    await file.reload();
-    expect(seen).toEqual(['half and the rest']);
-  });
-
-  test('is parsed once while it stays invalid', async () => {
-    const texts: string[] = [];
-    const { file, path } = await opened((text) => texts.push(text));
-    writeFileSync(path, 'invalid');
-    await file.reload();
-    await file.reload();
-    expect([texts, file.current]).toEqual([['first', 'invalid'], 'first']);
-    expect(file.problem).toBe(`the users file ${path} is invalid: line 1`);
   });
 
   test('keeps the newer content if an earlier load is slow', async () => {

@@ -176,9 +176,9 @@ describe('the page of the auth server', () => {
     const watch = await responseOf(asked);
     const ended = once(watch.resume(), 'error');
     vi.advanceTimersByTime(15_000);
+    expect(watch.destroyed).toBe(false);
     if (what === 'a logout') await alice.post(`${url}/logout`);
     else users.current = usersOf({});
-    expect(watch.destroyed).toBe(false);
     vi.advanceTimersByTime(15_000);
     await ended;
   });
