@@ -23,18 +23,13 @@ import {
 } from './files.ts';
 import { wouldGitAdd } from './git.ts';
 
+const PUBLIC_FILES = [GIT_IGNORE, ADMINS, CA_CERTIFICATE, CLUSTER_LIST, FIRST_POLICY, REMOVALS];
+const REPOSITORY_FILES = ['README.md', 'CODEOWNERS', '.gitattributes', '.github/', '.gitlab/', '.gitlab-ci.yml'];
+
 /** It lists what may be committed, because the file of an invitation has private keys and can have any name. */
 const IGNORED = `# Keys and the files of "muster invite" are secret, so Git ignores all but these files. Add a line for each file of your own.
 /*
-${[GIT_IGNORE, ADMINS, CA_CERTIFICATE, CLUSTER_LIST, FIRST_POLICY, REMOVALS].map((name) => `!/${name}`).join('\n')}
-!/certificates/
-!/${PUBLIC_VALUES}/
-!/README.md
-!/CODEOWNERS
-!/.gitattributes
-!/.github/
-!/.gitlab/
-!/.gitlab-ci.yml
+${[...PUBLIC_FILES, 'certificates/', `${PUBLIC_VALUES}/`, ...REPOSITORY_FILES].map((name) => `!/${name}`).join('\n')}
 # Encrypted files
 ${ENCRYPTED.map((ending) => `!/*.${ending}`).join('\n')}
 *.key
@@ -75,6 +70,19 @@ export async function isIgnoredByLines(folder: string, file: string): Promise<bo
   const ignoring = new Set(['/*', patternOf([name]), ...(name.endsWith('.key') ? ['*.key'] : [])]);
   // The last line that matches decides.
   return lines.findLastIndex((line) => ignoring.has(line)) > lines.findLastIndex((line) => mayExempt(line, name));
+}
+
+/** Whether a file is one of those that belong in Git, such as the policy. */
+export async function isPublicFile(folder: string, file: string): Promise<boolean> {
+  const path = (await partsInFolder(folder, file))?.join('/') ?? '';
+  return [...PUBLIC_FILES, ...REPOSITORY_FILES].includes(path);
+}
+
+/** Whether the folder's `.gitignore` has a line that may let Git add a file, or the subfolder that has it. */
+export async function isExemptByLines(folder: string, file: string): Promise<boolean> {
+  const [name = ''] = (await partsInFolder(folder, file)) ?? [];
+  const isExempt = (await linesOf(folder))?.some((line) => mayExempt(line, name)) === true;
+  return isExempt && !(await isIgnoredByLines(folder, file));
 }
 
 /** Whether a line may exempt a name. In doubt it does: only the text before and after its wildcards is compared. */

@@ -11,7 +11,7 @@ import { realPathOf } from '../../platform/files/real-path.ts';
 import { createKeyFile } from '../../platform/security/key-file.ts';
 import { CLUSTER_LIST, folderHas } from './files.ts';
 import { isTrackedByGit, wouldGitAdd } from './git.ts';
-import { canIgnore, ignoreKeyFile, isIgnoredByLines } from './git-ignore.ts';
+import { canIgnore, ignoreKeyFile, isExemptByLines, isIgnoredByLines, isPublicFile } from './git-ignore.ts';
 
 /** Matches a private key in PEM, and the entry for one in a Secret. */
 const HAS_KEY = /PRIVATE KEY|^ +gossip\.key: /m;
@@ -26,7 +26,8 @@ const NO_ANSWER = 'git is missing or fails, as in a checkout of another user';
 export async function exposureOf(file: string, folder: string | undefined): Promise<string | undefined> {
   const isTracked = await isTrackedByGit(file);
   if (isTracked === true) return `Git tracks ${printable(file)}`;
-  if (folder === undefined || !(await canIgnore(folder, file))) return unignored(file, undefined);
+  const isIgnorable = folder !== undefined && (await canIgnore(folder, file)) && !(await isPublicFile(folder, file));
+  if (!isIgnorable) return unignored(file, undefined);
   const mayBeTracked = isTracked === undefined && (await checkoutOf(file)) !== undefined;
   return mayBeTracked && !(await isMeantForKeys(folder, file)) ? unknown(file) : undefined;
 }
@@ -76,12 +77,15 @@ async function unignored(file: string, folder: string | undefined): Promise<stri
 
 /**
  * Whether a file is new or empty, or is ignored and has keys already. Any other file may be one that people commit,
- * such as Helm values, and no `.gitignore` protects a file that Git tracks.
+ * such as Helm values, and no `.gitignore` protects a file that Git tracks. So may an empty file that the `.gitignore`
+ * exempts, because a redirect empties a file before the command starts.
  */
 async function isMeantForKeys(folder: string, file: string): Promise<boolean> {
   const text = await readIfExists(file, MAX_BYTES.configuration.bytes);
   if (!text.ok) return false;
-  return !text.value || (HAS_KEY.test(text.value) && (await isIgnoredByLines(folder, file)));
+  if (text.value === undefined) return true;
+  if (text.value === '') return !(await isExemptByLines(folder, file));
+  return HAS_KEY.test(text.value) && (await isIgnoredByLines(folder, file));
 }
 
 function unknown(file: string): string {

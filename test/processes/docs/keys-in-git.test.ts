@@ -241,6 +241,26 @@ test('without Git, a committed file of the folder gets no keys, but the file of 
   expect(stagedKeys()).toEqual([]);
 });
 
+test.each([
+  ['policy.yaml', 'echo users: > acme/policy.yaml'],
+  ['values.yaml', "echo '!/values.yaml' >> acme/.gitignore; echo a: > acme/values.yaml"],
+])('without Git, a redirect that empties the committed %s gets no keys', (name, prepare) => {
+  const { run, attempt, commit, stagedKeys } = committedMesh();
+  run(prepare);
+  commit();
+  expect(attempt(`${NO_GIT}; ${INVITE} > acme/${name}`)).toMatch(/cannot tell.*\nexit 1\n$/);
+  expect(stagedKeys()).toEqual([]);
+});
+
+test.each([`${INVITE} > acme/policy.yaml`, 'muster key new acme/README.md'])(
+  '"%s" hides no public file of the folder from Git',
+  (command) => {
+    const { run, attempt, stagedKeys } = committedMesh();
+    expect(attempt(command)).toMatch(/Git would add.*\nexit 1\n$/);
+    expect([stagedKeys(), run('git status --porcelain acme/.gitignore')]).toEqual([[], '']);
+  },
+);
+
 test('without Git, a key is written outside a checkout, unless a link leads into one', () => {
   const { run, attempt } = repository();
   run('mkdir -p checkout/sub; mv .git checkout; ln -s checkout/sub link');
