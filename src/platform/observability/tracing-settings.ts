@@ -3,7 +3,7 @@
  * `sdk-node` reads the first two, which would bring every exporter into the bundle.
  */
 import { getNumberFromEnv, getStringFromEnv } from '@opentelemetry/core';
-import type { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
+import { CompressionAlgorithm } from '@opentelemetry/otlp-exporter-base';
 import {
   AlwaysOffSampler,
   AlwaysOnSampler,
@@ -12,8 +12,6 @@ import {
   type Sampler,
   TraceIdRatioBasedSampler,
 } from '@opentelemetry/sdk-trace';
-
-type ExporterOptions = NonNullable<ConstructorParameters<typeof OTLPTraceExporter>[0]>;
 
 /** Returns the sampler of `OTEL_TRACES_SAMPLER`. As the specification demands, an invalid value counts as not set. */
 export function samplerFromEnv(): Sampler {
@@ -46,10 +44,10 @@ export function batchingFromEnv(): Omit<BatchSpanProcessorOptions, 'exporter'> {
 }
 
 /** Returns the exporter's option for compression. The exporter would itself accept only values in lower case. */
-export function compressionFromEnv(): Required<Pick<ExporterOptions, 'compression'>> {
+export function compressionFromEnv(): { readonly compression: CompressionAlgorithm } {
   const given = ['OTEL_EXPORTER_OTLP_TRACES_COMPRESSION', 'OTEL_EXPORTER_OTLP_COMPRESSION'].map(choiceFromEnv);
-  const compression = given.find((name) => name === 'gzip' || name === 'none') ?? 'none';
-  return { compression: compression as NonNullable<ExporterOptions['compression']> };
+  const isGzip = given.find((name) => name === 'gzip' || name === 'none') === 'gzip';
+  return { compression: isGzip ? CompressionAlgorithm.GZIP : CompressionAlgorithm.NONE };
 }
 
 /** Reads a variable that has one of several fixed values. The specification says that these ignore case. */
