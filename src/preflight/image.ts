@@ -8,7 +8,7 @@ import { fieldsOf, type Manifest } from './manifests.ts';
 import { containersOf, HELM_RELEASE, type Sidecar } from './objects.ts';
 
 /** Matches the release in a tag such as `0.9.0`, `v0.9.0` or `0.9.0-2`. */
-const RELEASE_TAG = /^v?(\d{1,9}\.\d{1,9}\.\d{1,9})(?:[-_]|$)/;
+export const RELEASE_TAG = /^v?(\d{1,9}\.\d{1,9}\.\d{1,9})(?:[-_]|$)/;
 /** Splits an image into its name and tag. A colon before the last slash belongs to the registry's port. */
 const IMAGE = /^(?<name>[^@]*?)(?::(?<tag>[\w.-]+))?(?:@|$)/;
 const MISPLACED_PATCH = 'The agent is the first init container, so look for a patch of initContainers/0';

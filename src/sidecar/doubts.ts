@@ -1,5 +1,5 @@
 /**
- * Warns where `muster sidecar` has had to guess, and where the agent's check may fail although the kubelet's passes.
+ * Warns where the choice of the server is a guess, and where the agent's check may fail although the kubelet's passes.
  */
 
 import { short } from '../base/text.ts';
@@ -25,19 +25,19 @@ function shiftedInitContainers({ workload }: Choice): readonly string[] {
   ];
 }
 
-function otherKinds({ workload, unsupported }: Choice): readonly string[] {
+function otherKinds({ workload, unsupported, remedies }: Choice): readonly string[] {
   if (unsupported.length === 0) return [];
   const fact = `the agent goes into ${titleOf(workload)}, as only a Deployment, StatefulSet or DaemonSet can get it`;
   const guides = 'docs/install/chart.md, or for a HelmRelease docs/install/helm-flux-argo.md';
-  const remedy = `If your server is among those, delete the cluster's folder, and see ${guides}`;
-  return [`${fact}. Passed over: ${listed(unsupported)}. ${remedy}. Otherwise confirm the choice with --name`];
+  const remedy = `If your server is among those, ${remedies.giveUp}, and see ${guides}`;
+  return [`${fact}. Passed over: ${listed(unsupported)}. ${remedy}. Otherwise ${remedies.confirmWorkload}`];
 }
 
-function otherWorkloads({ workload: chosen, passedOver }: Choice): readonly string[] {
+function otherWorkloads({ workload: chosen, passedOver, remedies }: Choice): readonly string[] {
   if (passedOver.length === 0) return [];
   const fact = `the agent goes into ${titleOf(chosen)}, the only workload with an HTTP, TCP or gRPC readiness probe`;
   const others = listed(passedOver.map(titleOf));
-  return [`${fact}. Passed over: ${others}. If that is wrong, delete the cluster's folder, and repeat with --name`];
+  return [`${fact}. Passed over: ${others}. If that is wrong, ${remedies.changeWorkload}`];
 }
 
 /**
@@ -45,15 +45,15 @@ function otherWorkloads({ workload: chosen, passedOver }: Choice): readonly stri
  *
  * @param named the container that the user has named with `--container`
  */
-export function checkDoubts(workload: Workload, check: Check, named: string | undefined): readonly string[] {
+export function checkDoubts(choice: Choice, check: Check, named: string | undefined): readonly string[] {
   return [
-    ...(named === undefined ? otherContainers(workload, check) : []),
+    ...(named === undefined ? otherContainers(choice, check) : []),
     ...slowProbe(check),
-    ...podAddressOnly(workload, check),
+    ...podAddressOnly(choice.workload, check),
   ];
 }
 
-function otherContainers({ spec }: Workload, { container: chosen }: Check): readonly string[] {
+function otherContainers({ workload: { spec }, remedies }: Choice, { container: chosen }: Check): readonly string[] {
   if (chosen === undefined) return [];
   const { containers } = spec.template.spec;
   const position = containers.findIndex(({ name }) => name === chosen);
@@ -65,8 +65,8 @@ function otherContainers({ spec }: Workload, { container: chosen }: Check): read
   if (others.length === 0) return [];
   const names = listed(others.map(({ name }) => short(name)));
   const fact = `the agent checks the container ${short(chosen)}, the only one with an HTTP, TCP or gRPC readiness probe`;
-  const remedy = `If your server is among those, correct serviceCheckUrl in overrides.yaml, or it stays listed when it fails`;
-  return [`${fact}. Passed over: ${names}. ${remedy}. Otherwise confirm the choice with --container ${short(chosen)}`];
+  const remedy = `If your server is among those, ${remedies.correctCheckUrl}, or it stays listed when it fails`;
+  return [`${fact}. Passed over: ${names}. ${remedy}. Otherwise ${remedies.confirmContainer(short(chosen))}`];
 }
 
 function slowProbe({ timeoutSeconds = 0 }: Check): readonly string[] {
@@ -89,4 +89,10 @@ function podAddressOnly({ spec }: Workload, check: Check): readonly string[] {
     const condition = `If that makes port ${address.port} listen only there, the agent's check of ${address.host} fails`;
     return [`${fact}. ${condition}, so let that port listen on 0.0.0.0. Otherwise change nothing`];
   });
+}
+
+/** Says which headers of the probe the agent's check lacks. */
+export function headerNotes({ otherHeaders = [] }: Check): readonly string[] {
+  const remedy = 'If your server needs it, set MUSTER_SERVICE_CHECK_HEADERS.';
+  return otherHeaders.slice(0, 10).map((name) => `The probe's header ${short(name)} was not copied. ${remedy}`);
 }

@@ -20,7 +20,7 @@ const UNREADABLE = 'has a form that Kustomize refuses, or reads only in part';
  * kept, because the command overwrites nothing.
  *
  * @param given the image and the manifest as the user gave them, which 0.9.0 wrote unchanged
- * @returns the paths of these files in the folder, each with a warning unless only a comment differs
+ * @returns the paths of these files in the folder, each with a warning unless the difference is harmless
  * @throws {ExplainedError} if the manifest is such a file and the folder has no kustomization.yaml yet
  */
 export async function outdatedFiles(
@@ -30,10 +30,13 @@ export async function outdatedFiles(
 ): Promise<ReadonlyMap<string, string | undefined>> {
   const current = filesOf(plan);
   const warnings = new Map<string, string | undefined>();
+  // No release up to 0.13.0 recorded the member. Such a folder works as well as it did, so it gets no warning.
+  const unrecorded = { ...plan, member: undefined };
+  const harmless = filesOf(unrecorded).get(ENTRY);
   // No release up to 0.12.0 wrote the namespace of a folder for Helm, and none up to 0.11.0 patches for the pod.
-  const unplaced = plan.manifest ? plan : { ...plan, namespace: undefined };
+  const unplaced = plan.manifest ? unrecorded : { ...unrecorded, namespace: undefined };
   const unpatched = { ...unplaced, podPatches: [] };
-  const entries = [unpatched, unplaced].map((each) => [ENTRY, filesOf(each).get(ENTRY) ?? ''] as const);
+  const entries = [unpatched, unplaced, unrecorded].map((each) => [ENTRY, filesOf(each).get(ENTRY) ?? ''] as const);
   const candidates = [...filesOf({ ...unpatched, ...given }), ...entries];
   for (const [name, text] of candidates) {
     const isManifest = name === plan.manifest?.name;
@@ -42,7 +45,7 @@ export async function outdatedFiles(
     const path = join(folder, name);
     const found = await readIfExists(path, MAX_BYTES.manifests);
     if (!found.ok || found.value !== previous) continue;
-    if (name === OVERRIDES) {
+    if (name === OVERRIDES || previous === harmless) {
       warnings.set(name, undefined);
       continue;
     }

@@ -1,19 +1,20 @@
 /** Reads Muster's Kustomize component, and writes new files without replacing any. */
 import { existsSync } from 'node:fs';
-import { open, readdir, rm, rmdir } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { open, rm, rmdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ExplainedError, printable } from '../base/text.ts';
 import { MAX_BYTES } from '../platform/files/limits.ts';
 import { leaveToOwner, makeFolder } from '../platform/files/owner.ts';
 import { fileErrorReason, readIfExists, readSmallFile } from '../platform/files/read.ts';
+import { filesBelow } from './files-below.ts';
+import { KUSTOMIZATION } from './snippets.ts';
 
 /**
  * The folder of the Kustomize component that comes with this program. The relative path is the same in the sources and
  * in a build.
  */
 export const OWN_COMPONENT = fileURLToPath(new URL('../../deploy/sidecar', import.meta.url));
-const ENTRY = 'kustomization.yaml';
 
 export interface Component {
   /** The name of the agent's image in the component, which `images` in a kustomization replaces. */
@@ -30,22 +31,45 @@ export interface Component {
  */
 export async function componentAt(folder: string, options: readonly string[]): Promise<Component> {
   const source = (await isUnwritten(folder)) ? OWN_COMPONENT : folder;
-  const text = await readIfExists(join(source, ENTRY));
-  const [, image, release] = /- name: muster\s+image: (\S+):(\S+)/.exec((text.ok && text.value) || '') ?? [];
-  if (image === undefined || release === undefined) {
+  const found = await componentIn(source);
+  if (found === undefined) {
     throw new ExplainedError(`${printable(folder)} is not Muster's component: move it, or choose another --output`);
   }
-  const missing = options.find((name) => !existsSync(join(source, name, ENTRY)));
+  const missing = missingOption(source, options);
   if (missing !== undefined) {
-    const fact = `the component in ${printable(folder)} is from ${printable(release)}, and has no folder ${missing}`;
+    const fact = `the component in ${printable(folder)} is from ${printable(found.release)}, and has no folder ${missing}`;
     throw new ExplainedError(`${fact}: replace it by a copy of ${printable(OWN_COMPONENT)}`);
   }
+  const copy = source === folder ? [] : await copyOf(source);
+  return { ...found, files: new Map([...copy].map(([name, text]) => [join(folder, name), text])) };
+}
+
+/** Finds the agent's image in the kustomization.yaml of a folder. It returns undefined if that is not the component. */
+export async function componentIn(folder: string): Promise<Omit<Component, 'files'> | undefined> {
+  const text = await readIfExists(join(folder, KUSTOMIZATION));
+  const [, image, release] = /- name: muster\s+image: (\S+):(\S+)/.exec((text.ok && text.value) || '') ?? [];
+  return image === undefined || release === undefined ? undefined : { image, release };
+}
+
+/** Returns the first of these subfolders that the component in a folder lacks. */
+export function missingOption(folder: string, options: readonly string[]): string | undefined {
+  return options.find((name) => !existsSync(join(folder, name, KUSTOMIZATION)));
+}
+
+/**
+ * Reads a Kustomize folder that comes with this program. Its kustomization.yaml comes last, so that a copy that
+ * contains it is known to be complete.
+ */
+export async function copyOf(source: string): Promise<ReadonlyMap<string, string>> {
+  const names = (await filesBelow(source)).filter((name) => name !== KUSTOMIZATION).toSorted();
   const files = new Map<string, string>();
-  const names = source === folder ? [] : await filesIn(source);
-  // Write kustomization.yaml last, so that a copy that contains it is known to be complete.
-  for (const name of names.toSorted((one, other) => Number(one === ENTRY) - Number(other === ENTRY)))
-    files.set(join(folder, name), await readSmallFile(join(source, name), 'component'));
-  return { image, release, files };
+  for (const name of [...names, KUSTOMIZATION]) files.set(name, await readSmallFile(join(source, name), 'component'));
+  return files;
+}
+
+/** The permissions of a new file, before the umask. */
+export function modeOf(text: string): number {
+  return text.startsWith('#!') ? 0o777 : 0o666;
 }
 
 /**
@@ -53,16 +77,9 @@ export async function componentAt(folder: string, options: readonly string[]): P
  * interrupted command.
  */
 async function isUnwritten(folder: string): Promise<boolean> {
-  if (existsSync(join(folder, ENTRY))) return false;
-  const names = await filesIn(folder).catch(() => []);
+  if (existsSync(join(folder, KUSTOMIZATION))) return false;
+  const names = await filesBelow(folder).catch(() => []);
   return names.every((name) => existsSync(join(OWN_COMPONENT, name)));
-}
-
-async function filesIn(folder: string): Promise<readonly string[]> {
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true });
-  return entries
-    .filter((each) => !each.isDirectory())
-    .map((each) => relative(folder, join(each.parentPath, each.name)));
 }
 
 /**
@@ -85,7 +102,7 @@ export async function writeNew(files: ReadonlyMap<string, string>): Promise<void
   for (const [path, text] of missing) {
     try {
       makeFolder(dirname(path), 0o777);
-      const file = await open(path, 'wx', text.startsWith('#!') ? 0o777 : 0o666);
+      const file = await open(path, 'wx', modeOf(text));
       // Record the file for the cleanup before writing to it, because on a full disk it exists although the write
       // fails.
       created.push(path);

@@ -5,6 +5,7 @@ import { checkedAddress } from '../platform/config/self-check.ts';
 import { formatHostPort, isLoopback } from '../platform/net/address.ts';
 import { fieldsOf, InvalidManifests, type Manifest } from '../preflight/manifests.ts';
 import { type Container, containersOf, SIDECAR_LABEL, WORKLOAD, type Workload } from '../preflight/objects.ts';
+import type { Remedies } from './remedies.ts';
 import { unsupportedWorkloads } from './unsupported.ts';
 
 /** The fields of a probe other than its port and path. */
@@ -32,6 +33,7 @@ export interface Choice {
   readonly passedOver: readonly Workload[];
   /** The titles of the workloads that cannot get the agent, if the choice is a guess. */
   readonly unsupported: readonly string[];
+  readonly remedies: Remedies;
 }
 
 /**
@@ -41,7 +43,7 @@ export interface Choice {
  * @param name the value of `--name`, such as `web` or `deployment/web`
  * @throws {InvalidManifests} unless exactly one workload fits
  */
-export function chooseWorkload(manifests: readonly Manifest[], name: string | undefined): Choice {
+export function chooseWorkload(manifests: readonly Manifest[], name: string | undefined, remedies: Remedies): Choice {
   const kinds: readonly string[] = WORKLOAD.shape.kind.options;
   const all = manifests.filter(({ kind }) => kinds.includes(kind)).map((each) => fieldsOf(WORKLOAD, each));
   if (all.length === 0) {
@@ -56,16 +58,16 @@ export function chooseWorkload(manifests: readonly Manifest[], name: string | un
   const [chosen, second] = fitting;
   if (chosen === undefined || second !== undefined) {
     const fact = chosen === undefined ? `it has no workload ${quote(name ?? '')}` : 'several workloads fit';
-    const remedy = `add --name with one of ${listed((second ? fitting : all).map(titleOf))}`;
+    const remedy = remedies.nameWorkloadAmong(listed((second ? fitting : all).map(titleOf)));
     throw new InvalidManifests(`${fact}: ${remedy}${unsupportedHint(unsupportedWorkloads(manifests))}`);
   }
   const other = labelled.find((each) => each !== chosen);
   if (other !== undefined)
     throw new InvalidManifests(`${titleOf(other)} would get the agent too: remove its label ${SIDECAR_LABEL}`);
   const isGuess = name === undefined && labelled.length === 0;
-  if (!isGuess) return { workload: chosen, passedOver: [], unsupported: [] };
+  if (!isGuess) return { workload: chosen, passedOver: [], unsupported: [], remedies };
   const passedOver = all.filter((each) => each !== chosen);
-  return { workload: chosen, passedOver, unsupported: unsupportedWorkloads(manifests) };
+  return { workload: chosen, passedOver, unsupported: unsupportedWorkloads(manifests), remedies };
 }
 
 /**
@@ -81,15 +83,17 @@ function unsupportedHint(unsupported: readonly string[]): string {
  *
  * @throws {InvalidManifests} in that case
  */
-export function refuseWrongGuess({ workload, passedOver }: Choice, checkUrl: string): void {
+export function refuseWrongGuess({ workload, passedOver, remedies }: Choice, checkUrl: string): void {
   const address = checkedAddress(checkUrl);
   // The port of another host says nothing about the pod.
   if (address === undefined || !isLoopback(address.host)) return;
   const hasPort = ({ spec }: Workload): boolean => containersOf(spec.template).flatMap(portsOf).includes(address.port);
   const owners = passedOver.filter(hasPort).map(titleOf);
   if (owners.length === 0 || hasPort(workload)) return;
-  const fact = `the port ${address.port} of --service-check-url belongs to ${listed(owners)}`;
-  throw new InvalidManifests(`${fact}, but only ${titleOf(workload)} has a usable readiness probe: add --name`);
+  const fact = `the port ${address.port} of ${remedies.checkUrlName} belongs to ${listed(owners)}`;
+  throw new InvalidManifests(
+    `${fact}, but only ${titleOf(workload)} has a usable readiness probe: ${remedies.nameWorkload}`,
+  );
 }
 
 /** The ports that a container declares, or that its probes name by number. */
@@ -111,18 +115,18 @@ export function titleOf({ kind, metadata }: Workload): string {
  * @param name the container that the user has named
  * @throws {InvalidManifests} unless exactly one container has a usable probe
  */
-export function checkOfProbe({ workload, unsupported }: Choice, name: string | undefined): Check {
+export function checkOfProbe({ workload, unsupported, remedies }: Choice, name: string | undefined): Check {
   const { template } = workload.spec;
   const all = name === undefined ? template.spec.containers : containersOf(template);
   const fitting = all.filter((each) => (name ?? each.name) === each.name && isProbed(each));
   const [container, second] = fitting;
   if (second !== undefined) {
     const names = listed(fitting.map((each) => short(each.name)));
-    throw new InvalidManifests(`several containers have a readiness probe: add --container with one of ${names}`);
+    throw new InvalidManifests(`several containers have a readiness probe: ${remedies.nameContainerAmong(names)}`);
   }
   const { httpGet, tcpSocket, grpc } = container?.readinessProbe ?? {};
   const probe = httpGet ?? tcpSocket ?? grpc;
-  const remedy = `add --service-check-url, such as http://127.0.0.1:8080/healthz${unsupportedHint(unsupported)}`;
+  const remedy = `${remedies.giveCheckUrl}, such as http://127.0.0.1:8080/healthz${unsupportedHint(unsupported)}`;
   if (container === undefined || probe === undefined) {
     const which = name === undefined ? 'container' : `container ${quote(name)}`;
     throw new InvalidManifests(

@@ -3,10 +3,12 @@ import { formatProblem } from '../platform/config/problem.ts';
 import { InvalidManifests } from '../preflight/manifests.ts';
 import { overridesIn } from '../preflight/settings.ts';
 import { outdatedFiles } from './earlier.ts';
-import { filesOf, type Image, optionsOf, type Plan } from './files.ts';
+import { filesOf, type Image, optionsOf, type Plan, unpinned } from './files.ts';
 import { componentAt, writeNew } from './folder.ts';
 import { checkOtherManifests } from './other-manifests.ts';
 import { gossipAddressOf, planSidecar, type SidecarRequest } from './plan.ts';
+
+const EMPTY_OUTPUT = 'choose an empty folder as --output';
 
 export interface WrittenSidecar {
   readonly plan: Plan;
@@ -16,7 +18,7 @@ export interface WrittenSidecar {
   readonly image: Image;
   /** Whether the image's tag was left out, because it equals the component's version. */
   readonly omitsTag: boolean;
-  /** Whether the folder had the `kustomization.yaml` of an earlier release, which was left as it is. */
+  /** Whether the folder had an earlier release's `kustomization.yaml` that deserves a warning. It was left as it is. */
   readonly isKustomizationOutdated: boolean;
 }
 
@@ -31,19 +33,17 @@ export async function writeSidecar(request: SidecarRequest, warn: (warning: stri
   const place = join(dirname(output), 'muster');
   const component = await componentAt(place, optionsOf({ address: gossipAddressOf(invitation), gateway }));
   const image: Image = { name: component.image, ...request.image };
-  // Leave out a tag that equals the component's version, because `newTag` would pin the image across upgrades. Keep it
-  // with a digest, which is meant to pin.
-  const omitsTag = image.newTag === component.release && image.digest === undefined;
-  const { plan, doubts } = planSidecar(request, omitsTag ? { ...image, newTag: undefined } : image, warn);
+  const { plan, doubts } = planSidecar(request, unpinned(image, component.release), warn);
+  const omitsTag = plan.image.newTag !== image.newTag;
   const files = filesOf(plan);
   const [problem] = overridesIn(files.get('overrides.yaml') ?? '', invitation).problems;
   if (problem) throw new InvalidManifests(`it would give ${formatProblem(problem)}. Add --service-check-url`);
-  const aboutOthers = await checkOtherManifests(output, new Set(files.keys()));
+  const aboutOthers = await checkOtherManifests(output, (path) => files.has(path), EMPTY_OUTPUT);
   const manifest = plan.manifest && { ...plan.manifest, text: request.manifests.text };
   const outdated = await outdatedFiles(output, plan, { image, manifest });
   const own = [...files].filter(([path]) => !outdated.has(path));
   await writeNew(new Map([...component.files, ...own.map(([path, each]) => [join(output, path), each] as const)]));
   for (const warning of [...doubts, ...aboutOthers, ...outdated.values()]) if (warning !== undefined) warn(warning);
-  const isKustomizationOutdated = outdated.has('kustomization.yaml');
+  const isKustomizationOutdated = outdated.get('kustomization.yaml') !== undefined;
   return { plan, component: { place, release: component.release }, image, omitsTag, isKustomizationOutdated };
 }

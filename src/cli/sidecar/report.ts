@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { isSea } from 'node:sea';
 import { shellWord } from '../../admin/invitation/advice.ts';
 import { asLines, printable, short } from '../../base/text.ts';
+import { headerNotes } from '../../sidecar/doubts.ts';
 import { type Image, optionsOf, type Plan } from '../../sidecar/files.ts';
 import { OWN_COMPONENT } from '../../sidecar/folder.ts';
 import { titleOf } from '../../sidecar/server.ts';
@@ -25,12 +26,7 @@ export function reportOf(plan: Plan, invitation: string, output: string, imageNo
     ...imageNote,
     `Check: ${check.url}${check.host === undefined ? '' : ` with the host ${check.host}`}${source}.`,
     ...(check.url.startsWith('http') ? ["A redirect fails this check, although it passes the kubelet's."] : []),
-    ...(check.otherHeaders ?? [])
-      .slice(0, 10)
-      .map(
-        (name) =>
-          `The probe's header ${short(name)} was not copied. If your server needs it, set MUSTER_SERVICE_CHECK_HEADERS.`,
-      ),
+    ...headerNotes(check),
   ];
   const renderer = wordOf(join(dirname(output), 'muster', 'helm'));
   const deploy = plan.manifest

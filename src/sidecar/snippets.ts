@@ -1,0 +1,28 @@
+/** Formats the parts of a kustomization.yaml, in the style that Muster's manual uses. */
+import { stringifyYaml } from '../platform/config/yaml-writer.ts';
+import { formatOperation, type Operation } from '../preflight/patch.ts';
+
+/** The file by which Kustomize recognises a folder. */
+export const KUSTOMIZATION = 'kustomization.yaml';
+
+/** Formats an item of Kustomize's `patches`. */
+export function patch(target: string, ...operations: readonly Operation[]): string {
+  const lines = operations.map((each) => `${formatOperation(each)}\n`);
+  return `  - target: { ${target} }\n    patch: |\n${indented(lines.join(''), 6)}`;
+}
+
+export function patchesEntry(patches: readonly string[]): string {
+  return patches.length === 0 ? '' : `patches:\n${patches.join('')}`;
+}
+
+export function indented(lines: string, spaces: number): string {
+  return lines.replaceAll(/^(?=.)/gm, ' '.repeat(spaces));
+}
+
+export function entry(value: object, ...comments: readonly string[]): string {
+  return commented(comments) + stringifyYaml(value);
+}
+
+export function commented(comments: readonly string[]): string {
+  return comments.map((comment) => `# ${comment}\n`).join('');
+}
