@@ -30,8 +30,10 @@ try {
   });
   cpSync('sim/scenarios', `${fresh}/sim/scenarios`, visible);
   cpSync('deploy/sidecar', `${fresh}/deploy/sidecar`, visible);
-  const manifest = 'deploy/helm/muster/files/auth-server.yaml';
-  cpSync(manifest, `${fresh}/${manifest}`);
+  cpSync('examples/failover', `${fresh}/examples/failover`, visible);
+  rmSync(`${fresh}/examples/failover/README.md`);
+  for (const file of ['deploy/helm/muster/files/auth-server.yaml', 'deploy/prometheus/muster.rules.yaml'])
+    cpSync(file, `${fresh}/${file}`);
   const bundled = packagesOf(await bundleCommand(fresh, builtCommit('.', process.argv[2])));
   await bundleClient(fresh);
   writeFileSync(`${fresh}/THIRD-PARTY-LICENCES.txt`, licencesOf(bundled));

@@ -10,7 +10,7 @@ it('the help and the manual page list the commands by task, but the help only na
   expect(model.commands.filter(({ group }) => group === '')).toEqual([]);
   const [, commands = ''] = program.helpInformation().split('\nFirst steps:\n');
   const listed = commands.match(/(?<=^ {2})[a-z-]+/gm) ?? [];
-  expect(listed.slice(0, 3)).toEqual(['demo', 'init', 'invite']);
+  expect(listed.slice(0, 3)).toEqual(['demo', 'init', 'render']);
   const all = model.commands.map(({ path }) => path[1]);
   const signIn = model.commands.filter(({ group }) => /sign in/i.test(group)).map(({ path }) => path[1]);
   expect(signIn).toHaveLength(12);

@@ -146,6 +146,7 @@ export const UNAWAITED: readonly Planted[] = [
 /** For each kind of rule: folders of src, each with a folder whose values it may not import. */
 const FORBIDDEN: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'imports-by-the-rows': {
+    sites: 'cli/terminal',
     sidecar: 'cli/terminal',
     preflight: 'cli/doctor',
     sync: 'cli/terminal',

@@ -1,0 +1,55 @@
+/**
+ * Decides about a site's copies of the files that come with this program. They change only if the site's image names
+ * this release. Otherwise whoever has a newer command would roll every auth server with one commit.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { version } from '../../platform/process/version.ts';
+import { copyOf } from '../../sidecar/folder.ts';
+import { KUSTOMIZATION } from '../../sidecar/snippets.ts';
+import type { Site } from '../file/sites.ts';
+
+export interface Copy {
+  /** The content of each file to write, by its path in `generated`. */
+  readonly files: readonly (readonly [string, string])[];
+  readonly kept: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export const NO_COPY: Copy = { files: [], kept: [], warnings: [] };
+
+/**
+ * Plans the copy of a Kustomize folder as `generated/NAME`.
+ *
+ * @returns also the folder that has the copy's content now
+ */
+export async function folderCopy(
+  site: Site,
+  generated: string,
+  name: string,
+  source: string,
+): Promise<Copy & { readonly content: string }> {
+  const place = join(generated, name);
+  if (staysAsItIs(site, join(place, KUSTOMIZATION))) return { ...NO_COPY, kept: [name], content: place };
+  const files = [...(await copyOf(source))]
+    .filter(([path]) => path !== 'README.md')
+    .map(([path, text]) => [`${name}/${path}`, text] as const);
+  return { files, kept: [], warnings: otherReleaseWarnings(site, place), content: source };
+}
+
+/** Plans the file `generated/NAME`, whose text belongs to this release. */
+export function fileCopy(site: Site, generated: string, name: string, text: string): Copy {
+  const place = join(generated, name);
+  if (staysAsItIs(site, place)) return { ...NO_COPY, kept: [name] };
+  return { files: [[name, text]], kept: [], warnings: otherReleaseWarnings(site, place) };
+}
+
+function staysAsItIs({ image }: Site, path: string): boolean {
+  return image.release !== version && existsSync(path);
+}
+
+function otherReleaseWarnings({ image: { release } }: Site, place: string): readonly string[] {
+  if (release === version) return [];
+  const fact = `${place} was missing, so it comes from ${version}, although the site's image names ${release}`;
+  return [`${fact}. Set the image to ${version}, or render with the command of ${release}`];
+}

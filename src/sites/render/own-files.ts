@@ -1,0 +1,71 @@
+/** Checks the user's own files in a site's folder, which `muster render` never changes. */
+import { existsSync } from 'node:fs';
+import { join, posix, relative, resolve, sep } from 'node:path';
+import * as z from 'zod';
+import { contentOf, parseYaml } from '../../platform/config/yaml.ts';
+import { MAX_BYTES } from '../../platform/files/limits.ts';
+import { readIfExists } from '../../platform/files/read.ts';
+import type { Image } from '../../sidecar/files.ts';
+import { checkOtherManifests } from '../../sidecar/other-manifests.ts';
+import { KUSTOMIZATION } from '../../sidecar/snippets.ts';
+import type { Site, Sites } from '../file/sites.ts';
+import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
+
+const PATHS = z.array(z.string().transform((path) => posix.join(path, '.').replace(/\/$/, ''))).catch([]);
+const OWN_KUSTOMIZATION = z.object({
+  kind: z.string().catch(''),
+  namespace: z.string().optional().catch(undefined),
+  resources: PATHS,
+  components: PATHS,
+  images: z.array(z.object({ name: z.unknown() })).catch([]),
+});
+
+/**
+ * Returns warnings about a kustomization.yaml that works against the generated one.
+ *
+ * @throws {ExplainedError} if a first kustomization.yaml would leave out manifests that the folder already has
+ */
+export async function checkOwnFiles(sites: Sites, site: Site, image: Image): Promise<readonly string[]> {
+  const folder = siteFolder(sites, site.id);
+  const path = join(folder, KUSTOMIZATION);
+  if (!existsSync(path)) {
+    const workload = site.workload && relative(folder, resolve(sites.folder, site.workload)).replaceAll(sep, '/');
+    return refuseOtherManifests(folder, `components: [${GENERATED}]`, [EXTRAS, ...(workload ? [workload] : [])]);
+  }
+  const own = await readOwn(path);
+  if (own === undefined) return [];
+  const isHelm = site.workload === undefined;
+  const warnings = [
+    !own.components.includes(GENERATED) && `lacks "${GENERATED}" in its components, so it does not add the agent`,
+    own.resources.some((each) => each.split('/')[0] === EXTRAS) &&
+      `lists ${EXTRAS}: remove that, or your labels can send the server's requests to the proxy`,
+    isHelm && own.kind !== 'Component' && 'needs "kind: Component" for the post-renderer of Helm',
+    (own.namespace ?? site.namespace) !== site.namespace &&
+      `sets another namespace than ${site.namespace}, which the site has in ${sites.path}: remove that line`,
+    own.images.some(({ name }) => name === image.name) &&
+      `has an entry of images for ${image.name}, which cannot be relied on: set image in ${sites.path} instead`,
+  ];
+  return warnings.filter((each) => each !== false).map((each) => `${path} ${each}`);
+}
+
+/**
+ * Refuses a folder without a kustomization.yaml if it has manifests outside `generated` and the other subfolders.
+ *
+ * @param line what the user's kustomization.yaml must have
+ */
+export async function refuseOtherManifests(
+  folder: string,
+  line: string,
+  subfolders: readonly string[] = [],
+): Promise<readonly string[]> {
+  const isOwn = (path: string): boolean => [GENERATED, ...subfolders].some((name) => path.startsWith(`${name}/`));
+  return checkOtherManifests(folder, isOwn, `write a ${KUSTOMIZATION} that lists them, and has "${line}"`);
+}
+
+/** Returns undefined for an invalid file, which Kustomize explains better. */
+async function readOwn(path: string): Promise<z.infer<typeof OWN_KUSTOMIZATION> | undefined> {
+  const text = await readIfExists(path, MAX_BYTES.configuration);
+  const document = text.ok ? parseYaml(text.value ?? '', { mayRepeatKeys: true }) : text;
+  const content = document.ok ? contentOf(document.value) : document;
+  return content.ok ? OWN_KUSTOMIZATION.safeParse(content.value ?? {}).data : undefined;
+}

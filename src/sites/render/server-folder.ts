@@ -1,0 +1,128 @@
+/** Plans the folder that adds the agent to a site's server. */
+import { join } from 'node:path';
+import { invariant } from '../../base/invariant.ts';
+import { ExplainedError, printable, short } from '../../base/text.ts';
+import { numericOrder } from '../../memberlist/verdict/order.ts';
+import { loadConfig } from '../../platform/config/load.ts';
+import { overridesWarnings } from '../../platform/config/overrides.ts';
+import type { ConfigProblem } from '../../platform/config/problem.ts';
+import { version } from '../../platform/process/version.ts';
+import { overridesIn, podInput } from '../../preflight/settings.ts';
+import {
+  agentEntries,
+  type Image,
+  optionsOf,
+  ownNamespaceEntry,
+  tlsRoute,
+  unpinned,
+  unsetNamespaceEntry,
+} from '../../sidecar/files.ts';
+import { componentIn, missingOption, OWN_COMPONENT } from '../../sidecar/folder.ts';
+import type { Check } from '../../sidecar/server.ts';
+import { entry, KUSTOMIZATION } from '../../sidecar/snippets.ts';
+import { CLUSTER_KINDS } from '../file/keys.ts';
+import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
+import { folderCopy } from './copies.ts';
+import type { Server } from './found-server.ts';
+import { type FolderPlan, HEADER } from './generated.ts';
+import { checkOwnFiles } from './own-files.ts';
+import { GENERATED, siteFolder } from './paths.ts';
+import { serverOf } from './server.ts';
+
+const COMPONENT = 'muster';
+
+export interface ServerPlan extends FolderPlan {
+  readonly server: Server;
+  readonly warnings: readonly string[];
+}
+
+/** @param build returns the manifests of a Kustomize folder */
+export async function planServer(
+  sites: Sites,
+  site: Site,
+  build: (folder: string) => Promise<string>,
+): Promise<ServerPlan> {
+  const folder = siteFolder(sites, site.id);
+  const isHelm = site.workload === undefined;
+  const options = optionsOf({ ...site, isFlux: site.chart !== undefined && !isHelm });
+  const copy = await folderCopy(site, join(folder, GENERATED), COMPONENT, OWN_COMPONENT);
+  const component = await usableComponent(copy.content, options);
+  const { newName, newTag, digest } = site.image;
+  const image: Image = unpinned({ name: component.image, newName, newTag, digest }, component.release);
+  const server = await serverOf(sites, site, image, build);
+  const overrides = overridesOf(site, server.check);
+
+  const route = tlsRoute(site);
+  const resources = [server.resource, route && 'route.yaml'].filter((each) => each !== undefined);
+  const components = [...(server.label ? ['label'] : []), COMPONENT, ...options.map((name) => `${COMPONENT}/${name}`)];
+  const member = `${sites.mesh}/${site.id}`;
+  const kustomization = [
+    entry({ kind: 'Component' }),
+    // Kustomize's `namespace` would move a HelmRelease, and Flux would install the chart a second time.
+    isHelm ? ownNamespaceEntry(site.namespace) : unsetNamespaceEntry(site.namespace),
+    agentEntries({ ...site, image, member, podPatches: server.podPatches }, resources, components),
+  ];
+  const files = new Map([...copy.files, ['overrides.yaml', HEADER + overrides.text]]);
+  if (server.label) files.set(`label/${KUSTOMIZATION}`, asGenerated(server.label));
+  if (route) files.set('route.yaml', asGenerated(route));
+  files.set(KUSTOMIZATION, asGenerated(kustomization.join('')));
+
+  const warnings = [
+    ...copy.warnings,
+    ...(copy.kept.length > 0 ? [keptWarning(site, component.release)] : []),
+    ...overrides.warnings,
+    ...(await checkOwnFiles(sites, site, image)),
+  ];
+  return { folder, ownKustomization: ownKustomization(isHelm), files, kept: copy.kept, server, warnings };
+}
+
+async function usableComponent(
+  folder: string,
+  options: readonly string[],
+): Promise<{ readonly image: string; readonly release: string }> {
+  const component = await componentIn(folder);
+  const missing = missingOption(folder, options);
+  if (component !== undefined && missing === undefined) return component;
+  const fact = component === undefined ? "is not Muster's component" : `has no folder ${missing}`;
+  throw new ExplainedError(printable(`${folder} ${fact}: restore it from Git, or set the site's image to ${version}`));
+}
+
+function keptWarning({ id, image }: Site, release: string): string {
+  const fact = `${id} keeps its copies from ${short(release)}, because its image names ${image.release}`;
+  // After a rollback the copies are newer than the image, which works. Older copies may lack what the image needs.
+  const remedy =
+    numericOrder(release, image.release) < 0 ? `. To update them, render with the command of ${image.release}` : '';
+  return `${fact} and this command is ${version}${remedy}`;
+}
+
+/** Replaces the comments that invite the reader to edit a file of `muster sidecar`. */
+function asGenerated(text: string): string {
+  return HEADER + text.replaceAll(/^ *#.*\n/gm, '');
+}
+
+function ownKustomization(isHelm: boolean): string {
+  const comment = 'This file is yours. Add your resources, patches and further components here.';
+  if (!isHelm) return entry({ components: [GENERATED] }, comment);
+  return entry({ kind: 'Component', components: [GENERATED] }, comment, "Helm's post-renderer needs a Component.");
+}
+
+/** Writes overrides.yaml, and reads it back as the agent will. */
+function overridesOf(site: Site, check: Check): { readonly text: string; readonly warnings: readonly string[] } {
+  const given = { serviceCheckHost: check.host, ...site.cluster, serviceCheckUrl: check.url };
+  const values = new Map<string, unknown>(Object.entries(given));
+  const shown = [...CLUSTER_KINDS].flatMap(([name, kind]) =>
+    values.get(name) === undefined ? [] : [[name, kind.show(values.get(name))]],
+  );
+  const text = entry({ cluster: Object.fromEntries(shown) });
+  const config = loadConfig(podInput({ MUSTER_NODE_ID: site.id }));
+  invariant(config.ok, 'the defaults are valid');
+  const { overrides, problems } = overridesIn(text, config.value);
+  // The source of a problem ends with the key, after a line of overrides.yaml that means nothing to the user.
+  const located = ({ source, message }: ConfigProblem): string => {
+    const key = /cluster\.\w+$/.exec(source)?.[0] ?? 'cluster';
+    const place = site.sourceOf(key);
+    return `${place}: ${place.endsWith(key) ? '' : `${key} `}${message}`;
+  };
+  if (problems.length > 0) throw new InvalidSites(problems.map(located));
+  return { text, warnings: overridesWarnings(config.value, overrides).map(located) };
+}
