@@ -35,10 +35,10 @@ const UNIQUE: readonly Unique[] = [
 ];
 
 export function conflictsAmong(sites: readonly Site[]): readonly string[] {
-  return [
-    ...UNIQUE.flatMap((unique) => duplicates(sites, unique)),
-    ...sites.flatMap((site) => [...unmatchedPreference(site, sites), ...proxyWithoutChoice(site, sites)]),
-  ];
+  const repeated = UNIQUE.flatMap((unique) => duplicates(sites, unique));
+  // A site that was copied and not yet changed would explain the other problems too.
+  if (repeated.length > 0) return repeated;
+  return sites.flatMap((site) => [...unmatchedPreference(site, sites), ...proxyWithoutChoice(site, sites)]);
 }
 
 function duplicates(sites: readonly Site[], { key, valueOf, message }: Unique): readonly string[] {

@@ -69,6 +69,13 @@ export class Field {
     return fields;
   }
 
+  /** Returns the entry of a map that has a comment in place of its value. */
+  commentedOut(name: string): Field | undefined {
+    const field = isRecord(this.value) ? this.#entriesOf(this.value, short).get(name) : undefined;
+    const node = field === undefined ? undefined : field.#place.node;
+    return isScalar(node) && node.value === null && node.source === '' && node.comment ? field : undefined;
+  }
+
   /** Parses the value as the agent parses a setting of this kind. An invalid value gives undefined. */
   read<Value>(kind: Kind<Value>): Value | undefined {
     const texts = kind.shape === 'map' ? this.#mapTexts(kind.expects) : this.#ownText(kind);

@@ -44,6 +44,10 @@ export function readKeys(given: ReadonlyMap<string, Field>): GivenKeys {
   }
   const cluster: Record<string, unknown> = {};
   const settings = given.get('cluster')?.known([...CLUSTER_KINDS.keys()]);
+  given
+    .get('cluster')
+    ?.commentedOut('serviceMaintenance')
+    ?.complain('has only a comment, so no maintenance would begin: put the reason in quotes, or remove the key');
   for (const [name, kind] of CLUSTER_KINDS) {
     const field = settings?.get(name);
     if (field === undefined) continue;

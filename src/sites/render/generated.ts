@@ -50,9 +50,9 @@ export async function changeOf({ folder, ownKustomization, files, kept }: Folder
   if (entryAt(generated)?.isDirectory() === false) throw inTheWay(generated);
   const found = await filesBelow(generated);
   const listText = found.includes(FILE_LIST) ? await textAt(at(FILE_LIST)) : undefined;
-  const lines = listText?.split('\n') ?? [];
-  if (found.includes(FILE_LIST) && !lines.includes(LIST_HEADER)) throw inTheWay(at(FILE_LIST));
-  const isOwn = (name: string): boolean => lines.includes(name) && entryAt(at(name))?.isFile() === true;
+  const lines = new Set(listText?.split('\n'));
+  if (found.includes(FILE_LIST) && !lines.has(LIST_HEADER)) throw inTheWay(at(FILE_LIST));
+  const isOwn = (name: string): boolean => lines.has(name) && entryAt(at(name))?.isFile() === true;
   const isKept = (name: string): boolean => kept.some((each) => `${name}/`.startsWith(`${each}/`));
 
   const writes = new Map<string, string>();

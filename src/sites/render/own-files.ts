@@ -15,6 +15,8 @@ const PATHS = z.array(z.string().transform((path) => posix.join(path, '.').repla
 const OWN_KUSTOMIZATION = z.object({
   kind: z.string().catch(''),
   namespace: z.string().optional().catch(undefined),
+  namePrefix: z.unknown().optional(),
+  nameSuffix: z.unknown().optional(),
   resources: PATHS,
   components: PATHS,
   images: z.array(z.object({ name: z.unknown() })).catch([]),
@@ -40,6 +42,9 @@ export async function checkOwnFiles(sites: Sites, site: Site, image: Image): Pro
     own.resources.some((each) => each.split('/')[0] === EXTRAS) &&
       `lists ${EXTRAS}: remove that, or your labels can send the server's requests to the proxy`,
     isHelm && own.kind !== 'Component' && 'needs "kind: Component" for the post-renderer of Helm',
+    site.chart !== undefined &&
+      (own.namePrefix ?? own.nameSuffix) !== undefined &&
+      'has a namePrefix or nameSuffix: remove it, because the agent in a chart would not find its objects',
     (own.namespace ?? site.namespace) !== site.namespace &&
       `sets another namespace than ${site.namespace}, which the site has in ${sites.path}: remove that line`,
     own.images.some(({ name }) => name === image.name) &&

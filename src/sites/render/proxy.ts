@@ -71,19 +71,19 @@ function variablesOf({ site, sites, proxy, readers }: ProxyPlan): readonly strin
   const { labels: own = {}, prefer = [] } = site.cluster;
   const rankOf = ({ cluster }: Site): string => missesOf(cluster.labels ?? {}, own, prefer);
   const ranked = sites.toSorted((one, other) => rankOf(one).localeCompare(rankOf(other)));
-  const fixed = proxiedSites(proxy, ranked)
-    .slice(0, 2)
-    .flatMap(({ cluster }, index) => {
-      const { hostname, port } = new URL(cluster.serviceUrl);
-      const name = index === 0 ? 'FIRST_SITE' : 'SECOND_SITE';
-      return [`${name}=${hostname}`, ...(port === '' ? [] : [`${name}_PORT=${port}`])];
-    });
+  const fixed = proxiedSites(proxy, ranked).slice(0, 2).flatMap(fixedSiteVariables);
   return [
     `SERVICES_URL=http://${readers.service}:${READERS_PORT}/api/v1alpha1/services${query}`,
     `DOMAIN=${proxy.domain}`,
     `CHECK_PATH=${proxy.checkPath}`,
     ...fixed,
   ];
+}
+
+function fixedSiteVariables({ cluster }: Site, index: number): readonly string[] {
+  const { hostname, port } = new URL(cluster.serviceUrl);
+  const name = index === 0 ? 'FIRST_SITE' : 'SECOND_SITE';
+  return [`${name}=${hostname}`, ...(port === '' ? [] : [`${name}_PORT=${port}`])];
 }
 
 async function followerImage(folder: string): Promise<string> {

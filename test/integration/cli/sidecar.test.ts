@@ -267,6 +267,12 @@ test('it can be repeated over the folder that 0.13.0 wrote with --prefer, and ch
   expect(read('overrides.yaml')).toBe(before);
 });
 
+test("a new folder records its member on the overrides' ConfigMap", async () => {
+  await sidecar(WEB);
+  const [{ options }] = parse(read('kustomization.yaml')).configMapGenerator;
+  expect(options.annotations).toMatchObject({ 'muster.internal/member': 'acme/ap' });
+});
+
 test('a path stays one word in the printed commands', async () => {
   const { stdout } = await sidecar(WEB, ['--output', at("apps/a b'$(id)")]);
   expect(stdout).toContain(String.raw`--kustomize '${at('apps')}/a b'\''$(id)' &&`);

@@ -1,0 +1,223 @@
+// These sites use plain Helm and no proxy, so `muster render` needs no kubectl. test/tools/sites builds the folders.
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { version } from '../../../src/platform/process/version.ts';
+import { IMAGE, SitesFolder, siteKeys } from '../../helpers/sites/sites-folder.ts';
+
+const HELM = { chart: 'Deployment/dex', cluster: { serviceCheckUrl: 'http://127.0.0.1:5558/healthz' } };
+const GENERATED = 'sites/eu/generated';
+const CLEAN = { code: 0, stderr: '' };
+
+async function rendered(keys: object = {}): Promise<SitesFolder> {
+  const folder = new SitesFolder();
+  folder.describe({ ...HELM, ...keys });
+  expect(await folder.render()).toMatchObject({ code: 0 });
+  return folder;
+}
+
+test("render can be repeated, and writes the user's kustomization.yaml only once", async () => {
+  const folder = await rendered({ monitoring: true });
+  for (const path of ['sites/eu/kustomization.yaml', 'sites/eu/extras/kustomization.yaml'])
+    folder.put(path, `${folder.read(path)}# mine\n`);
+  const before = folder.files();
+  expect(await folder.render()).toMatchObject({ ...CLEAN, stdout: expect.stringContaining('eu is up to date') });
+  expect(folder.files()).toEqual(before);
+  expect(statSync(folder.at(`${GENERATED}/muster/helm/run`)).mode & 0o100).toBe(0o100);
+});
+
+test('overrides.yaml has every key of cluster, as any YAML parser reads it', async () => {
+  const cluster = {
+    labels: { zone: '012', main: 'yes' },
+    annotations: { note: 'a: b, # c' },
+    serviceUrl: 'https://login.eu.example.com',
+    serviceCheckUrl: 'tcp://127.0.0.1:389',
+    serviceCheckHost: 'login.example.com',
+    serviceCheckVerify: true,
+    servicePublicCheck: '/healthz',
+    serviceTolerance: '5s',
+    serviceMaintenance: '#42',
+    prefer: 'main=yes,zone',
+  };
+  const folder = await rendered({ sites: { eu: siteKeys('eu', {}, cluster) } });
+  expect(parse(folder.read(`${GENERATED}/overrides.yaml`), { version: '1.1' })).toEqual({ cluster });
+});
+
+test('a setting that is indented as a label gets a warning with its line', async () => {
+  const folder = new SitesFolder();
+  folder.describe({ ...HELM, sites: { eu: siteKeys('eu', {}, { labels: { serviceMaintenance: 'move' } }) } });
+  expect((await folder.render()).stderr).toMatch(/sites\.yaml:10 sites\.eu\.cluster\.labels: has the label/);
+});
+
+describe('render --check', () => {
+  test('writes nothing, and exits with 1 before the first render', async () => {
+    const folder = new SitesFolder();
+    folder.describe(HELM);
+    expect(await folder.render('--check')).toMatchObject({ code: 1 });
+    expect(existsSync(folder.at('sites'))).toBe(false);
+  });
+
+  test('names the file that a change of sites.yaml, or an edit, makes outdated', async () => {
+    const folder = await rendered();
+    expect(await folder.render('--check')).toMatchObject(CLEAN);
+    const before = folder.files();
+    folder.describe({ ...HELM, sites: { eu: siteKeys('eu', {}, { labels: { role: 'primary' } }) } });
+    expect(await folder.render('--check')).toMatchObject({
+      code: 1,
+      stdout: `${folder.at(GENERATED)}/overrides.yaml\n`,
+    });
+    expect(folder.files()).toEqual(before);
+    folder.describe(HELM);
+    folder.put(`${GENERATED}/muster/objects.yaml`, '<<<<<<< HEAD\n=======\n>>>>>>> main\n');
+    expect(await folder.render('--check')).toMatchObject({ code: 1, stdout: expect.stringContaining('objects.yaml') });
+    await folder.render();
+    expect(folder.files()).toEqual(before);
+  });
+
+  test('sees no drift in a checkout with CRLF', async () => {
+    const folder = await rendered();
+    for (const [path, text] of Object.entries(folder.files()))
+      folder.put(`sites/${path}`, text.replaceAll('\n', '\r\n'));
+    expect(await folder.render('--check')).toMatchObject(CLEAN);
+  });
+});
+
+describe("the user's files", () => {
+  test("stale generated files go, and the user's among them stay", async () => {
+    const folder = await rendered({ gateway: 'infra/public', monitoring: true });
+    folder.put(`${GENERATED}/notes.md`, 'mine');
+    folder.describe(HELM);
+    expect(await folder.render()).toMatchObject({ code: 0, stderr: expect.stringContaining('up: notes.md') });
+    expect(existsSync(folder.at(`${GENERATED}/route.yaml`))).toBe(false);
+    expect(Object.keys(folder.files('sites/eu/extras/generated'))).toEqual(['files.txt', 'kustomization.yaml']);
+    expect(folder.read(`${GENERATED}/notes.md`)).toBe('mine');
+    // The name of a deleted file is free again.
+    folder.put(`${GENERATED}/route.yaml`, 'mine');
+    await folder.render();
+    expect(folder.read(`${GENERATED}/route.yaml`)).toBe('mine');
+  });
+
+  test.each(['generated/overrides.yaml', 'generated/files.txt', 'generated', 'ingress.yaml', 'kustomization.yml'])(
+    'with their %s in the way, no site is written',
+    async (name) => {
+      const folder = new SitesFolder();
+      folder.describe({ ...HELM, sites: { us: siteKeys('us'), eu: siteKeys('eu') } });
+      folder.put(`sites/eu/${name}`, 'apiVersion: v1\nkind: Mine\n');
+      const before = folder.files();
+      expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringContaining(name) });
+      expect(folder.files()).toEqual(before);
+    },
+  );
+
+  test('neither a link nor a line of files.txt leads outside the folder', async () => {
+    const folder = await rendered();
+    folder.put('shared/patch.yaml', 'mine');
+    folder.put(`${GENERATED}/files.txt`, `${folder.read(`${GENERATED}/files.txt`)}../../../shared/patch.yaml\n`);
+    expect(await folder.render()).toMatchObject(CLEAN);
+    rmSync(folder.at(`${GENERATED}/muster`), { recursive: true });
+    symlinkSync(folder.at('shared'), folder.at(`${GENERATED}/muster`));
+    expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringContaining('muster was not written') });
+    expect(folder.files('shared')).toEqual({ 'patch.yaml': 'mine' });
+  });
+
+  test('the folder of a site that has left the file stays, with a warning', async () => {
+    const folder = await rendered();
+    const before = folder.files('sites/eu');
+    folder.describe({ ...HELM, sites: { us: siteKeys('us') } });
+    expect(await folder.render()).toMatchObject({ code: 0, stderr: expect.stringContaining('eu belongs to no site') });
+    expect(folder.files('sites/eu')).toEqual(before);
+  });
+
+  test.each([
+    ['lacks "generated"', 'kind: Component'],
+    ['lists extras', 'kind: Component\ncomponents: [./generated/]\nresources: [./extras]'],
+    ['needs "kind: Component"', 'components: [generated]'],
+    ['has a namePrefix', 'kind: Component\ncomponents: [generated]\nnamePrefix: a-'],
+    ['sets another namespace', 'kind: Component\ncomponents: [generated]\nnamespace: login'],
+    [
+      'has an entry of images',
+      'kind: Component\ncomponents: [generated]\nimages: [{ name: registry.example.com/muster }]',
+    ],
+  ])('their kustomization.yaml gets one warning if it %s', async (warning, text) => {
+    const folder = new SitesFolder();
+    folder.describe(HELM);
+    folder.put('sites/eu/kustomization.yaml', text);
+    expect((await folder.render()).stderr.trim().split('\n')).toEqual([expect.stringContaining(warning)]);
+  });
+});
+
+test('an interrupted render can be repeated, also after sites.yaml has changed', async () => {
+  const folder = new SitesFolder();
+  folder.describe({ ...HELM, gateway: 'infra/public' });
+  // No file can take the place of this folder, so the run ends before its last generated file.
+  mkdirSync(folder.at(`${GENERATED}/kustomization.yaml`), { recursive: true });
+  expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be written') });
+  expect(existsSync(folder.at(`${GENERATED}/route.yaml`))).toBe(true);
+  rmSync(folder.at(`${GENERATED}/kustomization.yaml`), { recursive: true });
+  folder.put(`${GENERATED}/.unfinished-1`, 'kind: Comp');
+  folder.describe({ ...HELM, readers: true });
+  expect(await folder.render()).toMatchObject(CLEAN);
+  expect(folder.files()).toEqual((await rendered({ readers: true })).files());
+});
+
+describe("a site's copies", () => {
+  const OLD = { ...HELM, monitoring: true, image: `${IMAGE}:0.13.0` };
+  const RULES = 'sites/eu/extras/generated/rules.yaml';
+
+  async function withOldCopies(): Promise<SitesFolder> {
+    const folder = await rendered({ monitoring: true });
+    cpSync('test/released/95ccc3a/throwaway-sidecar/component', folder.at(`${GENERATED}/muster`), { recursive: true });
+    folder.put(`${GENERATED}/muster/gone/patch.yaml`, '');
+    folder.put(`${GENERATED}/files.txt`, `${folder.read(`${GENERATED}/files.txt`)}muster/gone/patch.yaml\n`);
+    folder.put(RULES, '# old\n');
+    return folder;
+  }
+
+  test('stay while its image names another release, and change once it names this one', async () => {
+    const folder = await withOldCopies();
+    const before = folder.files(`${GENERATED}/muster`);
+    folder.describe({ ...OLD, sites: { eu: siteKeys('eu', {}, { labels: { role: 'primary' } }) } });
+    expect(await folder.render()).toMatchObject({ code: 0, stderr: expect.stringContaining('its copies from 0.13.0') });
+    expect(folder.files(`${GENERATED}/muster`)).toEqual(before);
+    expect(folder.read(RULES)).toBe('# old\n');
+    expect(folder.read(`${GENERATED}/overrides.yaml`)).toContain('role: primary');
+    expect(await folder.render('--check')).toMatchObject({ code: 0 });
+
+    folder.describe({ ...OLD, image: `${IMAGE}:${version}-2` });
+    expect(await folder.render()).toMatchObject(CLEAN);
+    expect(folder.files(`${GENERATED}/muster`)).toEqual((await rendered()).files(`${GENERATED}/muster`));
+    expect(existsSync(folder.at(`${GENERATED}/muster/gone`))).toBe(false);
+    expect(folder.read(RULES)).toContain('alert: MusterNodeDown');
+  });
+
+  test('are written with a warning if they are missing, and the image keeps its tag', async () => {
+    const folder = new SitesFolder();
+    folder.describe(OLD);
+    expect((await folder.render()).stderr).toContain(`muster was missing, so it comes from ${version}`);
+    expect(folder.read(`${GENERATED}/muster/patch.yaml`)).toBe(readFileSync('deploy/sidecar/patch.yaml', 'utf8'));
+    expect(parse(folder.read(`${GENERATED}/kustomization.yaml`)).images).toMatchObject([{ newTag: '0.13.0' }]);
+  });
+
+  test('must have the options that the site needs', async () => {
+    const folder = await withOldCopies();
+    rmSync(folder.at(`${GENERATED}/muster/readers`), { recursive: true });
+    folder.describe({ ...OLD, readers: true });
+    expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringContaining('has no folder readers') });
+  });
+});
+
+test.each([
+  ['base/server.yaml', 'beside a kustomization.yaml with "resources: [server.yaml]"'],
+  ['base', 'it has no kustomization.yaml'],
+  ['bsae', 'it does not exist'],
+  ['.', 'give your server a folder of its own'],
+])('the workload %s is refused with its line: %s', async (workload, message) => {
+  const folder = new SitesFolder();
+  folder.describe({ workload });
+  for (const path of ['base/server.yaml', 'kustomization.yaml']) folder.put(path, '');
+  const { code, stderr } = await folder.render();
+  expect(code).toBe(2);
+  expect(stderr).toContain('sites.yaml:10 workload: ');
+  expect(stderr).toContain(message);
+  expect(existsSync(folder.at('sites'))).toBe(false);
+});
