@@ -1,12 +1,14 @@
 import { type Finding, notChecked, problem, warning } from '../base/finding.ts';
 import { ok } from '../base/result.ts';
 import { short } from '../base/text.ts';
-import type { KubernetesClient } from '../platform/kubernetes/client.ts';
+import type { KubernetesApi } from '../platform/kubernetes/client.ts';
 import { checkAdmission } from './admission.ts';
 import type { Surroundings } from './agent-input.ts';
 import { checkServiceType } from './gossip-port.ts';
+import { checkHelmFolder } from './helm-folder.ts';
 import { checkImage } from './image.ts';
 import { describeQuotedNulls, fieldsOf, findSidecars, InvalidManifests, parseManifests } from './manifests.ts';
+import { checkMember } from './member.ts';
 import { LiveNamespace, refusalText, unchecked } from './namespace.ts';
 import { agentFlows, checkIstio, checkPolicies, NAME_LABEL } from './network.ts';
 import { AUTOSCALER, agentIn, NETWORK_POLICY, OBJECT, SIDECAR_LABEL, type Sidecar, WORKLOAD } from './objects.ts';
@@ -23,7 +25,7 @@ interface Target {
   /** The value of `--namespace`. */
   readonly namespace?: string | undefined;
   /** The cluster to check against, with the namespace of its context. */
-  readonly cluster?: { readonly api: KubernetesClient; readonly name: string; readonly namespace: string } | undefined;
+  readonly cluster?: { readonly api: KubernetesApi; readonly name: string; readonly namespace: string } | undefined;
 }
 
 /**
@@ -36,7 +38,7 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   const all = parseManifests(text);
   const sidecars = findSidecars(all);
   const [sidecar] = sidecars;
-  if (sidecar === undefined || sidecars.length > 1) return [aboutCount(sidecars)];
+  if (sidecar === undefined || sidecars.length > 1) return [checkHelmFolder(all) ?? aboutCount(sidecars)];
   const { workload } = sidecar;
   const namespace = workload.metadata.namespace || (flag ?? cluster?.namespace);
   if (flag !== undefined && flag !== namespace) {
@@ -47,6 +49,7 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   const { settings, url, findings: ofSettings } = await checkSettings(sidecar, { manifests, live });
   const place = cluster === undefined ? '' : `, in the namespace ${namespace} of ${cluster.name}`;
   const findings: Finding[] = [{ what: 'workload', text: `${titleOf(sidecar)} has the agent${place}` }, ...ofSettings];
+  findings.push(...(await checkMember(sidecar, { manifests, live })));
   findings.push(...(await checkReferences(sidecar, { manifests, live }, all)));
   findings.push(...checkImage(sidecar, manifests), ...(await checkServiceType({ manifests, live })));
   findings.push(...(await checkOtherWorkloads(sidecar, url, { manifests, live })));

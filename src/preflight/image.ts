@@ -66,7 +66,8 @@ function checkImageTag(sidecar: Sidecar, manifests: readonly Manifest[]): readon
   const [, release] = RELEASE_TAG.exec(tagOf(sidecar, manifests) ?? '') ?? [];
   if (release === undefined || numericOrder(release, version) >= 0) return [];
   const fact = `has the tag of ${release}, but this command is from ${version}`;
-  const remedy = 'remove newTag and upgrade the component (docs/operate/upgrade.md)';
+  const remedy =
+    'raise the tag in sites.yaml, or in a folder of your own remove newTag and upgrade the component (docs/operate/upgrade.md)';
   return [warning('image', `${fact}. Unless you want the older agent, ${remedy}`)];
 }
 

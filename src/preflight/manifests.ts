@@ -213,9 +213,10 @@ function sidecarOf(manifest: Manifest): readonly Sidecar[] {
 }
 
 function sidecarOfRelease(release: Manifest): readonly Sidecar[] {
-  const { name = '', namespace, line } = release;
-  const patch = fieldsOf(HELM_RELEASE, release)
-    .spec.postRenderers.flatMap(({ kustomize }) => kustomize?.patches ?? [])
+  const { name = '', line } = release;
+  const { postRenderers, targetNamespace: namespace = release.namespace } = fieldsOf(HELM_RELEASE, release).spec;
+  const patch = postRenderers
+    .flatMap(({ kustomize }) => kustomize?.patches ?? [])
     .find((each) => each.patch.includes('muster.internal/agent') && each.patch.includes('MUSTER_CONFIG'));
   const [found] = manifestsIn(patch?.patch ?? '', line).flatMap(sidecarOf);
   if (found === undefined) return [];

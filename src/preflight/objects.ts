@@ -119,7 +119,10 @@ export const AUTOSCALER = z.object({
 const IMAGE = z.object({ name: z.unknown(), newTag: z.unknown(), digest: z.unknown() }).partial();
 const KUSTOMIZE = z.object({ patches: listOf(z.object({ patch: z.string() })), images: z.array(IMAGE).catch([]) });
 export const HELM_RELEASE = z.object({
-  spec: z.object({ postRenderers: listOf(z.object({ kustomize: KUSTOMIZE.optional() })) }),
+  spec: z.object({
+    targetNamespace: NAME.optional(),
+    postRenderers: listOf(z.object({ kustomize: KUSTOMIZE.optional() })),
+  }),
 });
 
 const LIMIT = z.object({

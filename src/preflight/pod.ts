@@ -19,7 +19,7 @@ export function checkPod(sidecar: Sidecar, settings: Draft): readonly Finding[] 
     findings.push(problem('user', `the agent may not run as root, so your server would never start: ${remedy}`));
   }
   if (agent.image?.startsWith('registry.example.com/') === true) {
-    const remedy = 'name yours under "images" in kustomization.yaml';
+    const remedy = 'name yours in sites.yaml, or in a folder of your own under "images"';
     findings.push(warning('image', `is the placeholder, and no pod starts if it cannot be pulled: ${remedy}`));
   }
   if (spec.hostNetwork === true) {

@@ -18,7 +18,8 @@ export function checkReleaseSelectors({ isPatch }: Sidecar, manifests: readonly 
   if (label === undefined) return [];
   const fact = `Muster's Services also select by the label ${short(label)}, and commonLabels do not reach the pods of a HelmRelease`;
   const effect = 'Unless the chart sets it, nothing can connect to the agent';
-  const remedy = 'add this to the kustomization.yaml that has the labels:';
+  const remedy =
+    'add this to the kustomization.yaml that has the labels, in a site of sites.yaml with "generated" in place of "..":';
   const snippet = ['transformers: [../muster/flux/selectors]'];
   return [{ ...warning('selector', `${fact}. ${effect}: ${remedy}`), snippet }];
 }

@@ -116,6 +116,12 @@ export function overridesIn(text: string, config: EffectiveConfig): OverridesRea
   return readOverrides({ ...config, overridesFile: 'overrides.yaml' }, podInput({}, text));
 }
 
+/** Returns the reason of the maintenance that an agent would take from the text of its overrides. */
+export function maintenanceIn(text: string): string | undefined {
+  const config = partialConfig({});
+  return withOverrides(config, overridesIn(text, config).overrides).cluster.serviceMaintenance;
+}
+
 /**
  * Checks that `serviceCheckUrl` points at a port of the server and not of the agent. Findings do not quote the URL,
  * because its query may be secret.

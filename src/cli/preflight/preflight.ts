@@ -14,11 +14,11 @@ import { formatFinding } from '../doctor/finding.ts';
 import { sectionText, verdictText } from '../doctor/report.ts';
 import { attempt, misused, warn } from '../terminal/complain.ts';
 import { standardOutput } from '../terminal/standard-output.ts';
+import { folderAdvice } from './folder-advice.ts';
 
 const COMMAND = 'muster preflight';
 /** The timeout of a request to the API server. A dry run waits for admission webhooks, which may take 30 s. */
-const TIMEOUT_MS = 35_000;
-const IS_FOLDER = `it is a folder: run "kubectl kustomize FOLDER | ${COMMAND} -"`;
+export const API_TIMEOUT_MS = 35_000;
 
 interface PreflightFlags extends KubernetesFlags {
   readonly cluster?: boolean;
@@ -43,7 +43,7 @@ export async function runPreflight(file: string, flags: PreflightFlags): Promise
   const text = await readInput(file, MAX_BYTES.manifests);
   if (!text.ok) {
     const entry = await stat(file).catch(() => undefined);
-    return unusable(entry?.isDirectory() === true ? IS_FOLDER : text.error);
+    return unusable(entry?.isDirectory() === true ? await folderAdvice(file, namespace) : text.error);
   }
   const found = flags.cluster === true ? await findAccess(flags, process.env).then(ok, err) : ok(undefined);
   if (!found.ok) return misused([`--cluster: ${errorMessage(found.error)}`]);
@@ -51,7 +51,7 @@ export async function runPreflight(file: string, flags: PreflightFlags): Promise
   for (const each of access?.warnings ?? []) warn(COMMAND, each);
   return attempt(COMMAND, async (ended) => {
     const cluster = access && {
-      api: new KubernetesClient(access, ended, TIMEOUT_MS),
+      api: new KubernetesClient(access, ended, API_TIMEOUT_MS),
       name: access.context ?? access.server.origin,
       namespace: access.namespace,
     };

@@ -655,3 +655,9 @@ test('a service URL that the Ingress does not route is a warning', async () => {
     expect.stringMatching(/^warning +service URL +the Ingress web .* https:\/\/shop.example.com\/auth\/$/),
   ]);
 });
+
+test('preflight looks for the objects of a HelmRelease in its target namespace', async () => {
+  const metadata = { name: 'web', namespace: 'flux-system' };
+  const release = { ...RELEASE, metadata, spec: { ...RELEASE.spec, targetNamespace: 'shop' } };
+  expect(await report(yaml(release, overrides('cluster: {}')))).toMatch(/^ok +overrides/m);
+});
