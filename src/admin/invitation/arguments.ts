@@ -83,4 +83,6 @@ export interface InviteArguments extends GivenInvitation {
   readonly apiEndpoint: string | undefined;
   /** Whether the command only prints its warnings, and does not ask for confirmation. */
   readonly isConfirmed: boolean;
+  /** Set to refuse a cluster that the list has, instead of replacing its keys. */
+  readonly mustBeNew?: true;
 }

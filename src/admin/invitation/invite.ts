@@ -106,6 +106,9 @@ async function addCluster(
   const { id, output, mayDropKeys, keepsKeys } = given;
   const former = list.clusters.find((each) => each.id === id);
   if (keepsKeys && former === undefined) return err(unlistedProblem(id, listName));
+  if (given.mustBeNew && former !== undefined) {
+    return err(`somebody else has just invited ${id}, so nothing was changed. Run the command again`);
+  }
   const completion = completed(given, former, listName);
   if (!completion.ok) return completion;
   const invitation = completion.value;

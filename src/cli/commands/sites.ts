@@ -21,3 +21,33 @@ Examples:
     )
     .action(lazily(async () => (await import('../render/run.ts')).runRender));
 }
+
+export function registerDeploy(program: Command): void {
+  program
+    .command('deploy')
+    .description("install or update one site of sites.yaml, with the site's context")
+    .argument('<site>', 'the id of the site')
+    .option('--secrets-only', 'invite the site and create its missing Secrets, but apply nothing')
+    .option('--yes', 'do not ask; refuses to change your server or to end a maintenance')
+    .option('--file <file>', 'the file that describes the sites', 'sites.yaml')
+    .option('--dir <folder>', "the folder of the mesh; default: the mesh's name, beside the file")
+    .addHelpText(
+      'after',
+      `
+It runs the preflight, shows the changes and asks. Only then does it invite a new
+site, create the missing Secrets, apply the folder, wait and check the agent. It
+never replaces keys or tokens, and you can repeat it at any point.
+
+Nothing identifies a cluster at the first install, so that takes a terminal, or
+--secrets-only --yes. Under Flux or Argo CD, always add --secrets-only. For plain
+Helm, it prints the commands to run.
+
+Exits with 1 if it refuses or fails, with 2 if the file or the context is invalid,
+and with 3 if the preflight finds a problem. See docs/reference/sites.md.
+
+Examples:
+  muster deploy prod-eu
+  muster deploy prod-eu --secrets-only --yes`,
+    )
+    .action(lazily(async () => (await import('../deploy/run.ts')).runDeploy));
+}

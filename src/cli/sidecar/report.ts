@@ -77,7 +77,7 @@ export function imageNoteOf({ newTag, digest }: Image, omitsTag: boolean): reado
  * Returns the command that installs Muster's Helm plugin. `helm plugin install` only links to a folder, and one plugin
  * serves all releases, so the folder must be a permanent one.
  */
-function pluginInstallation(renderer: string): string {
+export function pluginInstallation(renderer: string): string {
   // Copy the plugin if this program runs from a cache that may be deleted, as the single executable and npx do.
   if (isSea() || OWN_COMPONENT.includes('_npx'))
     return `{ mkdir -p "$(helm env HELM_PLUGINS)" && cp -R ${renderer} "$(helm env HELM_PLUGINS)/muster"; }`;
@@ -85,6 +85,6 @@ function pluginInstallation(renderer: string): string {
 }
 
 /** Quotes a path for the shell, and puts `./` before a leading dash so that no program mistakes it for a flag. */
-function wordOf(path: string): string {
+export function wordOf(path: string): string {
   return shellWord(path.startsWith('-') ? `./${path}` : path);
 }

@@ -1,0 +1,132 @@
+import { join } from 'node:path';
+import { shellWord } from '../../admin/invitation/advice.ts';
+import { resultOf, withCommand } from '../../admin/invocation.ts';
+import type { Finding } from '../../base/finding.ts';
+import { err, ok } from '../../base/result.ts';
+import { errorMessage, firstOf, nearest, printable, quote } from '../../base/text.ts';
+import { KubernetesClient } from '../../platform/kubernetes/client.ts';
+import { findAccess } from '../../platform/kubernetes/find-access.ts';
+import { ExitCode } from '../../platform/process/exit-code.ts';
+import { deploySite } from '../../sites/deploy/deploy.ts';
+import { Kubectl } from '../../sites/deploy/kubectl.ts';
+import { buildFolders } from '../../sites/deploy/survey.ts';
+import type { DeployFlags, Target } from '../../sites/deploy/target.ts';
+import { readSites } from '../../sites/file/read.ts';
+import { InvalidSites, type Site, type Sites } from '../../sites/file/sites.ts';
+import { EXTRAS, siteFolder } from '../../sites/render/paths.ts';
+import { driftOf } from '../../sites/render/render.ts';
+import { formatFinding } from '../doctor/finding.ts';
+import { sectionText } from '../doctor/report.ts';
+import { adminTerminal, say } from '../policy/terminal.ts';
+import { API_TIMEOUT_MS } from '../preflight/preflight.ts';
+import { attempt, failed, misused, warn } from '../terminal/complain.ts';
+import { standardOutput } from '../terminal/standard-output.ts';
+import { helmLines } from './helm.ts';
+
+const COMMAND = 'muster deploy';
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+interface Flags extends DeployFlags {
+  readonly file: string;
+  readonly dir?: string;
+}
+
+/**
+ * `muster deploy`: installs or updates one site of sites.yaml in its cluster.
+ *
+ * @returns the exit code; `unmet` if the preflight has found a problem
+ */
+export async function runDeploy(id: string, flags: Flags): Promise<ExitCode> {
+  if (flags.dir === '') return misused(['--dir: must name the folder that "muster init" created']);
+  return attempt(COMMAND, async (ended) => {
+    try {
+      const sites = await readSites(flags.file);
+      const site = sites.sites.find((each) => each.id === id);
+      if (site === undefined) return misused([unknownSiteText(id, sites)]);
+      const drift = await driftOf(sites, site);
+      if (drift.length > 0) return failed(COMMAND, driftText(sites, site, drift));
+      return await deploy(site, targetOf(sites, site, flags), flags, ended);
+    } catch (error) {
+      if (error instanceof InvalidSites) return misused(error.problems);
+      throw error;
+    }
+  });
+}
+
+async function deploy(site: Site, target: Target, flags: Flags, ended: AbortSignal): Promise<ExitCode> {
+  const found = await findAccess({ context: site.context }, process.env).then(ok, err);
+  if (!found.ok) return misused([`${site.sourceOf('context')}: ${errorMessage(found.error)}`]);
+  const access = found.value;
+  for (const each of access.warnings ?? []) warn(COMMAND, each);
+  const cluster = {
+    // The path is part of the name, because a proxy such as Rancher serves many clusters at one host.
+    server: access.server.origin + access.server.pathname.replace(/\/$/, ''),
+    api: new KubernetesClient(access, ended, API_TIMEOUT_MS),
+    kubectl: new Kubectl(site.context),
+  };
+  const host = { showFindings, uninterrupted, helmLines: () => helmLines(target) };
+  const passed = await resultOf(async () => {
+    const folders = await buildFolders(target, cluster.kubectl);
+    return deploySite({ target, flags, folders, cluster, invocation: adminTerminal(COMMAND) }, host);
+  });
+  if (!passed.ok) return failed(COMMAND, passed.error);
+  if (passed.value) return ExitCode.ok;
+  warn(COMMAND, 'the preflight has found a problem, so nothing was changed');
+  return ExitCode.unmet;
+}
+
+function targetOf(sites: Sites, site: Site, { dir }: Flags): Target {
+  const { id, context, namespace, address } = site;
+  const folder = siteFolder(sites, id);
+  return {
+    mesh: sites.mesh,
+    id,
+    address,
+    context,
+    namespace,
+    hasGateway: site.gateway !== undefined,
+    folder,
+    extras: (site.proxy ?? site.monitoring) === undefined ? undefined : join(folder, EXTRAS),
+    meshFolder: dir ?? join(sites.folder, sites.mesh),
+    helm: site.workload === undefined ? site.chart : undefined,
+    hasReaders: site.readers,
+    hasProxy: site.proxy !== undefined,
+  };
+}
+
+function unknownSiteText(id: string, { path, sites }: Sites): string {
+  const ids = sites.map((each) => each.id);
+  const meant = nearest(id, ids);
+  const hint = meant === undefined ? `It has ${firstOf(ids, 10)}` : `Did you mean ${meant}?`;
+  return `${printable(path)} has no site ${quote(id)}. ${hint}`;
+}
+
+function driftText({ path }: Sites, { id }: Site, paths: readonly string[]): string {
+  const message = `the folder of ${id} is out of date (${firstOf(paths, 3)}), so nothing was changed. First run`;
+  return withCommand(message, `muster render${path === 'sites.yaml' ? '' : ` --file ${shellWord(path)}`}`);
+}
+
+/** Shows what needs attention. The checks that have passed would only hide the changes. */
+function showFindings(all: readonly Finding[]): void {
+  const findings = all.filter(({ isProblem, isWarning }) => isProblem === true || isWarning === true);
+  if (findings.length === 0) return say('The preflight has found no problems.');
+  const output = standardOutput();
+  const screen = output.size();
+  say('', 'Preflight:');
+  output.write(screen ? sectionText(findings, screen.columns, output.color) : findings.map(formatFinding).join(''));
+}
+
+/** Holds back the signals that end the command until the work is done. */
+async function uninterrupted<Value>(work: () => Promise<Value>): Promise<Value> {
+  let received: NodeJS.Signals | undefined;
+  const hold = (signal: NodeJS.Signals): void => {
+    received = signal;
+  };
+  for (const signal of SIGNALS) process.on(signal, hold);
+  try {
+    return await work();
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, hold);
+    if (received !== undefined) process.kill(process.pid, received);
+  }
+}

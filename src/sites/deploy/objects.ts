@@ -1,0 +1,83 @@
+/** The Kubernetes objects that `muster deploy` compares and applies. */
+import * as z from 'zod';
+import { parseJson } from '../../base/json.ts';
+import { ExplainedError, short } from '../../base/text.ts';
+import { documentsIn, parsedOnDemand, parseManifests } from '../../preflight/manifests.ts';
+
+const TEXTS = z.record(z.string(), z.string());
+
+export const STORED_OBJECT = z.looseObject({
+  apiVersion: z.string(),
+  kind: z.string(),
+  metadata: z.looseObject({
+    name: z.string(),
+    namespace: z.string().optional(),
+    resourceVersion: z.string().optional(),
+    generation: z.number().optional(),
+    labels: TEXTS.optional(),
+    annotations: TEXTS.optional(),
+    managedFields: z.array(z.looseObject({ manager: z.string().optional() })).optional(),
+  }),
+});
+
+export type KubernetesObject = z.infer<typeof STORED_OBJECT>;
+
+/** An object of a Kustomize folder, with the text that kubectl gets. */
+export interface Rendered {
+  readonly object: KubernetesObject;
+  readonly text: string;
+}
+
+/**
+ * Splits the output of `kubectl kustomize`, which has one object in each document.
+ *
+ * @throws {ExplainedError} if a document is not a valid object
+ */
+export function renderedIn(output: string): readonly Rendered[] {
+  if (output.trim() === '') return [];
+  return documentsIn(output).map(({ text, line }) => {
+    const [manifest] = parseManifests(text);
+    const object = STORED_OBJECT.safeParse(manifest && parsedOnDemand(manifest)?.content).data;
+    if (object !== undefined) return { object, text: text.replace(/^---\n/, '') };
+    const cause = 'has no name, or a label or annotation that is not a text';
+    throw new ExplainedError(
+      `the ${short(manifest?.kind ?? 'object')} at line ${line} of "kubectl kustomize" ${cause}`,
+    );
+  });
+}
+
+export function textOf(objects: readonly Rendered[]): string {
+  return objects.map(({ text }) => text).join('---\n');
+}
+
+/** Parses the JSON that kubectl prints: nothing, one object, or a list. */
+export function printedIn(output: string): readonly KubernetesObject[] {
+  if (output.trim() === '') return [];
+  const list = z.object({ items: z.array(STORED_OBJECT) }).transform(({ items }) => items);
+  const objects = z.union([list, STORED_OBJECT.transform((one) => [one])]).safeParse(parseJson(output));
+  if (!objects.success) throw new ExplainedError('kubectl has printed something other than Kubernetes objects');
+  return objects.data;
+}
+
+export function keyOf({ apiVersion, kind, metadata }: KubernetesObject): string {
+  return [apiVersion, kind, metadata.namespace, metadata.name].join(' ');
+}
+
+/** Names an object as kubectl does, such as `deployment/web`. The text is safe to print. */
+export function titleOf({ kind, metadata }: Pick<KubernetesObject, 'kind' | 'metadata'>): string {
+  return `${short(kind.toLowerCase())}/${metadata.name.replaceAll(/[^\w.:-]/g, '?')}`;
+}
+
+/** Whether an object comes from Muster's component. The name may have the user's prefix or suffix. */
+export function isMusters({ metadata }: KubernetesObject): boolean {
+  return /muster-(?:agent|readers)/.test(metadata.name);
+}
+
+export function isOverrides({ kind, metadata }: KubernetesObject): boolean {
+  return kind === 'ConfigMap' && metadata.name.includes('muster-agent-overrides');
+}
+
+/** Whether an object is the Secret with the agent's keys or the readers' tokens, even if Kustomize has renamed it. */
+export function holdsCredentials(object: KubernetesObject): boolean {
+  return object.kind === 'Secret' && isMusters(object) && !/muster-agent-(?:health|state)/.test(object.metadata.name);
+}

@@ -1,0 +1,73 @@
+/** What a deployment would do, as it is shown before the question. */
+import { invitationPath } from '../../admin/folder/files.ts';
+import { type AdminInvocation, ErrorWithCommand } from '../../admin/invocation.ts';
+import { printable } from '../../base/text.ts';
+import { type Change, changeLines } from './changes.ts';
+import { dryRun } from './dry-run.ts';
+import { harmsOf } from './harms.ts';
+import { readMeshFolder } from './invitation.ts';
+import { isOverrides } from './objects.ts';
+import { type Plan, planOf } from './plan.ts';
+import { type Cluster, type Folders, type Survey, surveyCluster } from './survey.ts';
+import { AGENT_SECRET, type DeployFlags, READERS_SECRET, type Target } from './target.ts';
+
+/** All that one run of the command works with. */
+export interface Run {
+  readonly target: Target;
+  readonly flags: DeployFlags;
+  readonly folders: Folders;
+  readonly cluster: Cluster;
+  readonly invocation: AdminInvocation;
+}
+
+export interface Decision {
+  readonly survey: Survey;
+  readonly plan: Plan;
+  /** The site's existing invitation, if the plan installs that. */
+  readonly file: string | undefined;
+}
+
+export interface Proposal extends Decision {
+  readonly server: readonly Change[];
+  readonly extras: readonly Change[];
+  readonly harms: readonly string[];
+  /** Everything that would be written. Without a line, there is nothing to do. */
+  readonly lines: readonly string[];
+}
+
+/** @throws {ErrorWithCommand} if the site must not be deployed */
+export async function decide({ target, flags, folders, cluster, invocation }: Run): Promise<Decision> {
+  const survey = await surveyCluster(target, folders, cluster);
+  const folder = survey.installed === undefined ? await readMeshFolder(target, invocation) : undefined;
+  const plan = planOf(target, { ...survey, folder }, flags);
+  if (!plan.ok) throw new ErrorWithCommand(plan.error);
+  return { survey, plan: plan.value, file: plan.value.keys === 'file' ? folder?.text : undefined };
+}
+
+export async function propose({ target, folders, cluster }: Run, decision: Decision): Promise<Proposal> {
+  const { applies } = decision.plan;
+  const server = applies ? await dryRun(cluster.kubectl, folders.server) : [];
+  const extras = applies ? await dryRun(cluster.kubectl, folders.extras) : [];
+  const lines = [...secretLines(target, decision), ...[...server, ...extras].flatMap(changeLines)];
+  return { ...decision, server, extras, harms: harmsOf(server), lines };
+}
+
+/** Returns what applying the folder by other means, such as Helm or Flux, would do to a maintenance. */
+export function harmsOfOverrides({ server }: Folders, { overrides: before }: Survey): readonly string[] {
+  const after = server.find(({ object }) => isOverrides(object))?.object;
+  return after === undefined ? [] : harmsOf([{ before, after }]);
+}
+
+function secretLines({ id, meshFolder }: Target, { plan, survey }: Decision): readonly string[] {
+  const file = printable(invitationPath(meshFolder, id));
+  const tokens = `${plan.tokens.length > 1 ? 'the tokens' : 'the token'} ${plan.tokens.map((name) => `"${name}"`).join(' and ')}`;
+  const readers =
+    survey.tokens === undefined
+      ? `create secret/${READERS_SECRET} with ${tokens}`
+      : `add ${tokens} to secret/${READERS_SECRET}`;
+  return [
+    ...(plan.keys === 'invite' ? [`invite ${id}, and write ${file}`] : []),
+    ...(plan.keys === 'secret' ? [] : [`create secret/${AGENT_SECRET} from ${file}`]),
+    ...(plan.tokens.length === 0 ? [] : [readers]),
+  ];
+}

@@ -1,0 +1,164 @@
+import { expect, test } from 'vitest';
+import { changeLines, changesOf } from '../../../src/sites/deploy/changes.ts';
+import { harmsOf } from '../../../src/sites/deploy/harms.ts';
+import { shownError } from '../../../src/sites/deploy/kubectl.ts';
+import { holdsCredentials, type KubernetesObject } from '../../../src/sites/deploy/objects.ts';
+import { ownerOf, rolloutOf } from '../../../src/sites/deploy/workload.ts';
+
+const DONE = { observedGeneration: 1, conditions: [{ type: 'Progressing', reason: 'NewReplicaSetAvailable' }] };
+const AGENT = { name: 'muster', image: 'muster:2' };
+
+function web({ kind = 'Deployment', metadata = {}, spec = {}, marks = {}, pod = {}, status = DONE as object } = {}) {
+  const template = { metadata: marks, spec: { containers: [{ name: 'web', image: 'web:1' }], ...pod } };
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { name: 'web', generation: 1, ...metadata },
+    spec: { replicas: 2, template, ...spec },
+    status,
+  };
+}
+
+const object = (kind: string, name: string, rest: object = {}) => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name },
+  ...rest,
+});
+const overrides = (line: string) =>
+  object('ConfigMap', 'a-muster-agent-overrides', { data: { 'overrides.yaml': `cluster: { ${line} }` } });
+const withAgent = (agent: object = {}) => ({ pod: { initContainers: [{ ...AGENT, ...agent }] } });
+const MIGRATE = { name: 'migrate', image: 'web:1' };
+const LIMITS = { limits: { cpu: '1' } };
+
+test('what changes by itself is no change', () => {
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': '{}' };
+  expect(changesOf([web()], [web({ metadata: { generation: 2, annotations }, status: {} })])).toEqual([]);
+});
+
+test.each<[string, KubernetesObject, KubernetesObject, readonly string[]]>([
+  [
+    'adding the agent',
+    web({ pod: { initContainers: [MIGRATE], resources: LIMITS } }),
+    web({
+      metadata: { labels: { 'muster.internal/sidecar': 'true' } },
+      marks: { labels: { 'muster.internal/agent': 'true' }, annotations: { 'muster.internal/state-secret': 'a' } },
+      pod: {
+        initContainers: [AGENT, MIGRATE],
+        volumes: [{ name: 'muster-data', emptyDir: {} }],
+        resources: { ...LIMITS, requests: { cpu: '1' } },
+      },
+    }),
+    [],
+  ],
+  ['an upgrade of the agent', web(withAgent()), web(withAgent({ image: 'muster:3' })), []],
+  [
+    "a change of Muster's Service",
+    object('Service', 'muster-agent'),
+    object('Service', 'muster-agent', { spec: { a: 1 } }),
+    [],
+  ],
+  ['a maintenance that begins', overrides(''), overrides('serviceMaintenance: restore'), []],
+  ['a maintenance with another reason', overrides('serviceMaintenance: a'), overrides('serviceMaintenance: b'), []],
+  [
+    'a maintenance that ends',
+    overrides('serviceMaintenance: restore'),
+    overrides(''),
+    ['the maintenance "restore" would end'],
+  ],
+  [
+    "a maintenance in the agent's variable that ends",
+    web(withAgent({ env: [{ name: 'MUSTER_SERVICE_MAINTENANCE', value: 'restore' }] })),
+    web(withAgent()),
+    ['the maintenance "restore" would end'],
+  ],
+  ['the replicas', web({ spec: { replicas: 0 } }), web(), ['deployment/web: spec.replicas from 0 to 2']],
+  [
+    "the image of the server's init container",
+    web({ pod: { initContainers: [{ ...MIGRATE, image: 'web:2' }] } }),
+    web({ pod: { initContainers: [AGENT, MIGRATE] } }),
+    ['deployment/web: initContainers[migrate].image from web:2 to web:1'],
+  ],
+  [
+    'a field that is removed',
+    web({ pod: { nodeSelector: { disk: 'ssd' } } }),
+    web(),
+    ['deployment/web: nodeSelector.disk'],
+  ],
+  [
+    "the server's ConfigMap",
+    object('ConfigMap', 'dex', { data: { issuer: 'a' } }),
+    object('ConfigMap', 'dex', { data: { issuer: 'b' } }),
+    ['configmap/dex: data.issuer'],
+  ],
+])('what reaches beyond the agent: %s', (_name, before, after, expected) => {
+  expect(harmsOf(changesOf([before], [after]))).toEqual(expected);
+});
+
+test('the change of a Secret names the entries, and shows no value', () => {
+  const [before, after] = ['b2xk', 'bmV3'].map((password) =>
+    object('Secret', 'db', { data: { password, user: 'cm9vdA==' } }),
+  );
+  const text = changeLines({ before, after: after as KubernetesObject }).join('\n');
+  expect(text).toMatch(/^ {2}\+ +password: .*new value/m);
+  expect(text).not.toMatch(/b2xk|bmV3|cm9v/);
+});
+
+test.each([
+  'Error from server: error when applying patch:\n{"stringData":{"password":"hunter2"}}\nto:\nName: "db"',
+  'The request is invalid: patch: Invalid value: "map[stringData:map[password:hunter2]]": cannot convert "db"',
+  'Secret "db" is invalid: patch: Invalid value: "{\\"stringData\\":{\\"password\\":\\"hunter2\\"}}": bad',
+])("kubectl's error does not repeat an object: %#", (stderr) => {
+  expect(shownError(stderr)).toContain('(not shown)');
+  expect(shownError(stderr)).not.toContain('hunter2');
+});
+
+test.each<[object, string | undefined]>([
+  [{ labels: { 'kustomize.toolkit.fluxcd.io/name': 'apps' } }, 'Flux'],
+  [{ labels: { 'helm.toolkit.fluxcd.io/name': 'dex' } }, 'Flux'],
+  [{ annotations: { 'argocd.argoproj.io/tracking-id': 'dex' } }, 'Argo CD'],
+  [{ managedFields: [{ manager: 'argocd-controller' }] }, 'Argo CD'],
+  [{ labels: { 'app.kubernetes.io/instance': 'dex' }, managedFields: [{ manager: 'helm' }] }, undefined],
+])('the owner of a workload with %j is %s', (metadata, expected) => {
+  expect(ownerOf(web({ metadata }))).toBe(expected);
+});
+
+const UNFINISHED = web({ status: { observedGeneration: 1 } });
+const RECREATE = { spec: { strategy: { type: 'Recreate' } } };
+const set = (updatedReplicas: number) =>
+  web({ kind: 'StatefulSet', status: { observedGeneration: 1, updatedReplicas } });
+
+test.each<[string, KubernetesObject | undefined, KubernetesObject, boolean, object]>([
+  ['a new agent', web(), web(withAgent()), true, { isAwaited: true, canUndo: true, stopsServer: false }],
+  ['a new workload', undefined, web(RECREATE), true, { isAwaited: true, canUndo: false, stopsServer: false }],
+  ['only the overrides', UNFINISHED, UNFINISHED, true, { isAwaited: false, replacesPods: false }],
+  ['no change', web(RECREATE), web(RECREATE), false, { isAwaited: false, stopsServer: false, uncheckable: undefined }],
+  ['an interrupted wait', UNFINISHED, UNFINISHED, false, { isAwaited: true, canUndo: true }],
+  ['an interrupted wait for a StatefulSet', set(1), set(1), false, { isAwaited: true }],
+  ['a finished StatefulSet', set(2), set(2), false, { isAwaited: false }],
+  ['only the replicas', web({ spec: { replicas: 0 } }), web(), false, { isAwaited: true, canUndo: false }],
+  ['Recreate', web(RECREATE), web({ ...RECREATE, ...withAgent() }), false, { stopsServer: true }],
+  ['no replicas', web(), web({ spec: { replicas: 0 } }), false, { uncheckable: 'is scaled to zero' }],
+  [
+    'a pause',
+    web(),
+    web({ spec: { paused: true }, ...withAgent() }),
+    false,
+    { isAwaited: false, uncheckable: 'is paused' },
+  ],
+  [
+    'OnDelete',
+    set(2),
+    web({ kind: 'StatefulSet', spec: { updateStrategy: { type: 'OnDelete' } }, ...withAgent() }),
+    false,
+    { isAwaited: false, uncheckable: expect.stringContaining('delete') },
+  ],
+])('the rollout after %s', (_name, before, after, changesOverrides, expected) => {
+  expect(rolloutOf(before, after, changesOverrides)).toMatchObject(expected);
+});
+
+test('a Secret with keys or tokens is recognised under the name that Kustomize gives it', () => {
+  const held = ['muster-agent', 'a-muster-agent-5kc2f8', 'muster-readers'];
+  const names = [...held, 'muster-agent-health', 'a-muster-agent-state-token', 'db'];
+  expect(names.filter((name) => holdsCredentials(object('Secret', name)))).toEqual(held);
+});
