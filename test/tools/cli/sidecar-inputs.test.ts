@@ -225,7 +225,9 @@ describe('the second day', () => {
     async ({ path }) => {
       cpSync(path, at('apps'), { recursive: true });
       const manifest = read('server.yaml');
-      const repeated = await sidecar(manifest, '--namespace', 'shop', '--label', 'env=prod');
+      const { prefer } = parse(read('overrides.yaml')).cluster;
+      const flags = ['--namespace=shop', '--label=env=prod', ...(prefer === undefined ? [] : [`--prefer=${prefer}`])];
+      const repeated = await sidecar(manifest, ...flags);
       expect(repeated).toMatchObject({ code: 0, stderr: '' });
       expectRendered([parse(manifest)]);
     },
@@ -340,6 +342,7 @@ describe("Helm's plugin", () => {
     const flags = `--helm --service-url https://a.example.com --image ${IMAGE} --output apps/prod-ap`;
     const write = (more = '') => run(`helm template chart | ${MUSTER} sidecar ap.yaml ${flags} ${more} 2>&1`);
     write();
+    replace('kustomization.yaml', /.*muster.internal\/member.*\n/, '');
     expect(write('--namespace auth')).toContain('lacks the namespace');
     rmSync(join(FOLDER, 'kustomization.yaml'));
     expect(write('--namespace auth')).not.toContain('warning');
