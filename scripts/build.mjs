@@ -32,8 +32,8 @@ try {
   cpSync('deploy/sidecar', `${fresh}/deploy/sidecar`, visible);
   cpSync('examples/failover', `${fresh}/examples/failover`, visible);
   rmSync(`${fresh}/examples/failover/README.md`);
-  for (const file of ['deploy/helm/muster/files/auth-server.yaml', 'deploy/prometheus/muster.rules.yaml'])
-    cpSync(file, `${fresh}/${file}`);
+  for (const name of ['auth-server.yaml', 'muster.rules.yaml'])
+    cpSync(`deploy/helm/muster/files/${name}`, `${fresh}/deploy/helm/muster/files/${name}`);
   const bundled = packagesOf(await bundleCommand(fresh, builtCommit('.', process.argv[2])));
   await bundleClient(fresh);
   writeFileSync(`${fresh}/THIRD-PARTY-LICENCES.txt`, licencesOf(bundled));

@@ -14,7 +14,7 @@ import { proxyEntries, proxyPatches, proxyWarnings, type Readers } from './proxy
 
 /** The files that come with this program. Their relative paths are the same in the sources and in a build. */
 const OWN_PROXY = fileURLToPath(new URL('../../../examples/failover', import.meta.url));
-const OWN_RULES = fileURLToPath(new URL('../../../deploy/prometheus/muster.rules.yaml', import.meta.url));
+const OWN_RULES = fileURLToPath(new URL('../../../deploy/helm/muster/files/muster.rules.yaml', import.meta.url));
 const MONITORING_GROUP = 'monitoring.coreos.com';
 const MONITORING_API = `${MONITORING_GROUP}/v1`;
 

@@ -206,7 +206,7 @@ test("plain Helm gets the agent through the post-renderer, and Muster's objects 
 });
 
 describe('extras', () => {
-  test('the built program has the proxy and the rules, and keeps them apart from the server', async () => {
+  test('the package has the proxy and the rules, and keeps them apart from the server', async () => {
     const sites = {
       eu: siteKeys('eu', {}, { labels: { env: 'prod' } }),
       test: withoutProxy('test', { role: 'primary' }),
@@ -216,7 +216,12 @@ describe('extras', () => {
     const monitoring = { labels: { release: 'prometheus' } };
     const proxy = { ...PROXY, selector: 'env=prod' };
     const folder = withBase({ cluster: { prefer: 'role=primary' }, proxy, monitoring, sites }, WEB);
-    expect(await runMuster(['render', '--file', folder.at('sites.yaml')])).toMatchObject({ code: 0, stderr: '' });
+    const pack = ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder.at('.')];
+    const archive = execFileSync('npm', pack, { encoding: 'utf8' }).trim();
+    execFileSync('tar', ['-xzf', archive], { cwd: folder.at('.') });
+    const program = folder.at('package/dist/src/cli/main.js');
+    const finished = await runMuster(['render', '--file', folder.at('sites.yaml')], { program });
+    expect(finished).toMatchObject({ code: 0, stderr: '' });
     expect(await folder.render('--check')).toMatchObject({ code: 0 });
     const extras = build(folder.at('sites/eu/extras'));
     expect(extras.filter(({ metadata }) => metadata.namespace !== 'shop')).toEqual([]);
