@@ -8,7 +8,7 @@ import { formatProblem } from '../../platform/config/problem.ts';
 import { readTrimmed } from '../../platform/config/white-space.ts';
 import { lineIn } from '../../platform/config/yaml.ts';
 
-export interface SitesText {
+interface SitesText {
   readonly path: string;
   readonly document: Document;
   readonly problems: string[];

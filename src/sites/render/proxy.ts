@@ -33,7 +33,7 @@ export function readersIn(manifests: readonly Manifest[]): Readers | undefined {
   return service === undefined ? undefined : { service, secret: volume?.secret?.secretName ?? READERS };
 }
 
-export interface ProxyPlan {
+interface ProxyPlan {
   readonly site: Site;
   readonly sites: readonly Site[];
   readonly proxy: ProxySettings;
