@@ -6,5 +6,6 @@ export const VERSION_PLACES: Readonly<Record<string, RegExp>> = {
   'docs/reference/memberlist.md': /(?<="musterVersion": ")[^"]+/g,
   'docs/install/host.md': /(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
   'docs/install/sidecar.md': /(?<=\/muster:)\d[\w.-]*|(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
+  'docs/reference/sites.md': /(?<=\/muster:)\d[\w.-]*/g,
   'examples/failover/proxy.yaml': /(?<=\/muster:)\d[\w.-]*/g,
 };

@@ -1,5 +1,5 @@
-# Add these entries to the kustomization of your cluster's folder.
-resources: [server.yaml, certificate.yaml]
+# Add these entries to the kustomization of your site's folder.
+resources: [certificate.yaml]
 secretGenerator:
   - name: muster-agent
     files: [muster.yaml, ca.crt]

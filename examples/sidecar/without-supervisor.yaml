@@ -2,7 +2,7 @@
 # A variable that is already set must be replaced by its position. Count from 0 in the output of `kubectl kustomize`, and
 # count again if you add or remove the component siblings.
 
-# apps/web/prod-ap/kustomization.yaml
+# sites/prod-ap/kustomization.yaml
 patches:
   - target: { group: apps, labelSelector: muster.internal/sidecar }
     patch: |

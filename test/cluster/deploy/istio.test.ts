@@ -4,7 +4,6 @@ import { parseAllDocuments, stringify } from 'yaml';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { FOLDER, ProxyRelease } from '../lab/proxy-release.ts';
 import { DEADLINE_MS } from '../lab/terminal.ts';
-import { REFERENCE } from '../lab/web-server.ts';
 
 // The steps follow "Istio and Linkerd" in docs/install/sidecar-options.md, with pods that imitate Istio's.
 const step = procedure();
@@ -72,7 +71,7 @@ step('Istio, imitated: with the probes, the server does not start although the a
 });
 
 step('service-mesh: the server starts, and its first read has the whole memberlist', async () => {
-  web.edit('Istio and Linkerd', REFERENCE);
+  web.edit('Istio and Linkerd');
   await admin.run(`sed -i 's|^components:$|&\\n  - label|' ${FOLDER}/kustomization.yaml`);
   expect(await startInIstio('hooked')).toMatch(/"id": ?"peer"/);
 });

@@ -5,7 +5,7 @@ import { procedure } from '../../helpers/general/procedure.ts';
 import { LAPTOP_ADDRESS } from '../lab/node.ts';
 import { FOLDER, ProxyRelease } from '../lab/proxy-release.ts';
 
-// The steps follow docs/install/helm-flux-argo.md, beside the real oauth2-proxy. test/kubernetes also runs Helm 3.
+// The steps use a folder of `muster sidecar --helm`, beside the real oauth2-proxy. test/kubernetes also runs Helm 3.
 const step = procedure();
 
 const LOAD_BALANCER = '10.77.0.181';
@@ -64,7 +64,7 @@ step('post-renderer: an upgrade changes the server, and gives the agent the leas
   await release.expectListed();
   expect(await signInPage()).toContain('upgraded');
   expect(await web.kubectl('get deployment/web --output jsonpath={..limits.memory}')).toBe('128Mi');
-  await web.follow('Check the agent');
+  await web.checkAgent();
   expect(await web.kubectl('logs --selector app=web --container muster --tail -1')).not.toContain('AGENT_DOWN');
 });
 

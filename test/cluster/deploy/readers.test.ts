@@ -9,8 +9,7 @@ import { LAB, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
 import { REFERENCE, WebServer } from '../lab/web-server.ts';
 
-// The steps follow the end of docs/install/sidecar.md, and docs/use/failover-proxy.md. The standby's agent is a
-// process.
+// Readers and the proxy of docs/use/failover-proxy.md, beside a folder of one's own. The standby's agent is a process.
 const step = procedure();
 
 const FAILOVER_PAGE = 'use/failover-proxy.md';
@@ -78,8 +77,9 @@ async function proxyLeadsTo(status: number): Promise<void> {
 step('readers: without a token the server rolls out, and doctor names the closed port', async () => {
   await web.follow('Add the agent', 'create secret');
   web.writeFiles();
+  web.edit(READ);
   web.edit(READ, READ_PAGE);
-  web.edit('Order the sites', FAILOVER_PAGE);
+  web.edit('Order the sites');
   expect(await web.follow('Add the agent', 'preflight')).toMatch(/^warning +readers .*muster-readers does not exist/m);
   await web.apply();
   node.assignLoadBalancer('portal', 'muster-agent', LOAD_BALANCER);
@@ -88,7 +88,7 @@ step('readers: without a token the server rolls out, and doctor names the closed
 });
 
 step('readers: a second pod reads the list with the token', async () => {
-  await web.follow(READ, 'create secret', READ_PAGE);
+  await web.follow(READ, 'create secret');
   await admin.run("sed -i 's|image: busybox.*|image: registry.example.com/busybox:1|' reader.yaml");
   await web.follow(READ, 'reader.yaml', READ_PAGE);
   await readerShows(/prod-ap.*prod-eu/);
@@ -109,14 +109,14 @@ step("failover: the site's Ingress leads to the server", async () => {
 });
 
 step('failover: the Deployment meets the standard restricted, and serves requests from the primary', async () => {
-  await web.follow('Run the proxy', 'cp -R', FAILOVER_PAGE);
-  web.edit('Run the proxy', FAILOVER_PAGE);
+  await web.follow('Run the proxy', 'cp -R');
+  web.edit('Run the proxy');
   await admin.run(String.raw`
     kubectl label namespace portal pod-security.kubernetes.io/enforce=restricted
     cp ${join(LAB, 'nodes', node.name, 'ca.crt')} apps/failover/proxy
     sed -i 's/files: \[/&ca.crt, /' apps/failover/proxy/kustomization.yaml
     sed -i -E 's|^( *- )DOMAIN.*|&\n\1CA_FILE=/etc/failover/ca.crt|' apps/failover/kustomization.yaml`);
-  await web.follow('Run the proxy', 'apply', FAILOVER_PAGE);
+  await web.follow('Run the proxy', 'apply');
   await admin.until(web.documented('Run the proxy', 'logs', FAILOVER_PAGE), /server portal\.ap.*\n.*server portal\.eu/);
   await web.follow('Publish the address', '', FAILOVER_PAGE);
   expect(await secretTypeOf('muster-failover')).toBe('kubernetes.io/tls');
@@ -166,7 +166,7 @@ step('failover: without any local agent, new pods of the proxy serve from the fi
 });
 
 step('failover: the removal leaves no object and no token of the proxy', async () => {
-  await web.follow('Remove the proxy', '', FAILOVER_PAGE);
+  await web.follow('Remove the proxy');
   const objects = 'kubectl get all,configmaps,ingresses,secrets --namespace portal --output name';
   expect(await admin.until(objects, /^(?![^]*(?:failover|portal-tls))[^]*muster-readers/)).toContain('site-tls');
   expect(await web.kubectl('get secret muster-readers --output jsonpath={.data.failover}')).toBe('');

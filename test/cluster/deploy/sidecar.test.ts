@@ -9,13 +9,13 @@ import { exampleCommands } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
-import { codeBlock } from '../lab/manual.ts';
+import { codeBlock, OWN_FOLDER } from '../lab/manual.ts';
 import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
 import { scrapeSidecars } from '../lab/prometheus.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
 import { OPERATE_PAGE, SIDECAR_PAGE as PAGE, REFERENCE, WebServer } from '../lab/web-server.ts';
 
-// The steps follow docs/install/sidecar.md. Those before the tag `full` are in the gate of CI, so keep them short.
+// The steps follow docs/install/own-folders.md. Those before the tag `full` are in the gate of CI, so keep them short.
 const step = procedure();
 
 const LOAD_BALANCER = '10.77.0.121';
@@ -88,7 +88,7 @@ step('sidecar: the container beside the agent reads the memberlist on localhost'
   await web.apply();
   node.assignLoadBalancer('shop', 'muster-agent', LOAD_BALANCER);
   expect(await web.follow('Add the agent', 'get service')).toContain(LOAD_BALANCER);
-  await web.follow('Check the agent');
+  await web.checkAgent();
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY' && service.url === SERVICE_URL);
   await peerShows('the label', ({ state }) => state.labels['env'] === 'prod');
   expect((await valuesOf('service')).filter((status) => status !== 'READY')).toEqual([]);
@@ -183,9 +183,9 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
   const heading = 'Take a cluster out for maintenance';
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
   const [pods, statuses] = [await web.pods(), await valuesOf('service')];
-  const [line] = /^.*serviceMaintenance.*$/m.exec(codeBlock(OPERATE_PAGE, heading, 'yaml')) ?? [];
+  const [line] = /^.*serviceMaintenance.*$/m.exec(codeBlock(OWN_FOLDER, heading, 'yaml')) ?? [];
   await admin.run(`printf '\\n%s\\n' '${line}' >> ${OVERRIDES}`);
-  await web.follow(heading, 'apply', OPERATE_PAGE);
+  await web.follow(heading, 'apply');
   await peerShows('the reason', ({ serviceMaintenance }) => serviceMaintenance === 'database upgrade');
   await admin.until(web.documented(heading, 'describe', OPERATE_PAGE), /in maintenance: database upgrade/);
   expect(await web.pods()).toEqual(pods);
@@ -203,7 +203,7 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
 
 step('sidecar: the commands of an upgrade roll out a variable of the kustomization', async () => {
   web.edit('Change labels and other settings', OPERATE_PAGE);
-  await web.follow('Upgrade a sidecar', '', 'operate/upgrade.md');
+  await web.follow('Upgrade a sidecar');
   await web.settledAt(2);
   expect(await web.kubectl('exec deployment/web --container muster -- sh -c set')).toMatch(/DEAD_RETENTION='?90d/);
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');

@@ -8,7 +8,7 @@ import { INSTALL_PAGE } from '../lab/installation.ts';
 import { codeBlock, commandsOf } from '../lab/manual.ts';
 import { Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { OPERATE_PAGE, REFERENCE, WebServer } from '../lab/web-server.ts';
+import { OPERATE_PAGE, WebServer } from '../lab/web-server.ts';
 
 // The steps follow docs/operate/everyday.md. hq has the chart, and is the relay. store-17 is an outbound sidecar in a
 // StatefulSet that runs as root. The other clusters are processes that store nothing.
@@ -83,10 +83,10 @@ step('supervision: no request fails when the certificate expires, nor when pods 
     'acme/store-17.yaml',
     await inviteBriefly(join(admin.folder, 'acme'), 'store-17', { outbound: true }, expiry),
   );
-  const [, createSecret = ''] = commandsOf(store.documented(OUTBOUND, '', REFERENCE));
+  const [, createSecret = ''] = commandsOf(store.documented(OUTBOUND));
   await admin.run(createSecret);
   store.writeFiles();
-  store.edit(OUTBOUND, REFERENCE);
+  store.edit(OUTBOUND);
   await store.apply();
   await delay(Math.max(0, expiry + 5_000 - Date.now()));
   await store.expectUnharmed();

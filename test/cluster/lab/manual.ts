@@ -1,5 +1,12 @@
 import { readFileSync } from 'node:fs';
 
+/** A page for {@link codeBlocks} with the blocks of 0.13.0 that today's manual has replaced by `sites.yaml`. */
+export const OWN_FOLDER = '../test/cluster/lab/own-folder.md';
+
+/** Adapts a block of today's manual to a folder of `muster sidecar`, and to kubectl's current context. */
+export const inOwnFolder = (block: string): string =>
+  block.replaceAll('sites/prod-ap', 'apps/web/prod-ap').replaceAll(' --context prod-ap', '');
+
 /** The code blocks in one language below a heading of a page in docs/, in their order. */
 export function codeBlocks(page: string, heading: string, language: 'sh' | 'yaml' | 'hcl'): readonly string[] {
   // A heading follows an empty line, unlike the comment that names the file of a block.
@@ -19,9 +26,9 @@ export function codeBlock(page: string, heading: string, language: 'sh' | 'yaml'
   return block;
 }
 
-/** A file of examples/sidecar without the comment that introduces it, like a block of the manual. */
+/** A file of examples/sidecar without the comment that introduces it, as a block for a folder of your own. */
 export const sidecarExample = (name: string): string =>
-  readFileSync(`examples/sidecar/${name}.yaml`, 'utf8').replace(/^(?:#.*\n)+\n/, '');
+  inOwnFolder(readFileSync(`examples/sidecar/${name}.yaml`, 'utf8').replace(/^(?:#.*\n)+\n/, ''));
 
 /** The commands of a shell block, each with its continuation lines. */
 export const commandsOf = (block: string): readonly string[] => block.trim().split(/(?<!\\)\n/);

@@ -2,13 +2,14 @@
 # A real one-node Kubernetes (kubelet, containerd, runc, kube-proxy, CoreDNS) in namespaces of its own. Run it inside of laptop.sh.
 #   node.sh up NAME [FLAG...]   starts the node and prints its address; the flags are for its API server
 #   node.sh import NAME ARCHIVE gives it an image beside those in $LAB/images
+#   node.sh tag NAME IMAGE NEW  gives an image a further name
 #   node.sh down NAME
 # Its kubeconfig and logs are in $LAB/nodes/NAME. It changes no setting of this machine, and its cgroup lies below the caller's.
 # It has no load balancer (write the node's address into the status of the Service), and nothing enforces a NetworkPolicy.
 set -euo pipefail
 
-[[ ${1:-} =~ ^(up|import|down|init|remove-cgroups)$ && ${2:-} =~ ^[a-z][a-z0-9]{0,9}$ ]] || {
-  echo "usage: $0 up NAME [FLAG...] | import NAME ARCHIVE | down NAME" >&2
+[[ ${1:-} =~ ^(up|import|tag|down|init|remove-cgroups)$ && ${2:-} =~ ^[a-z][a-z0-9]{0,9}$ ]] || {
+  echo "usage: $0 up NAME [FLAG...] | import NAME ARCHIVE | tag NAME IMAGE NEW | down NAME" >&2
   exit 2
 }
 self=$(realpath "$0") verb=$1 name=$2 api_server_flags=("${@:3}")
@@ -196,6 +197,10 @@ confine() {
 
 import() {
   nsenter --mount --target "$(<"$folder/pid")" ctr -n k8s.io images import --no-unpack "$1"
+}
+
+tag() {
+  nsenter --mount --target "$(<"$folder/pid")" ctr -n k8s.io images tag --force "$1" "$2"
 }
 
 down() {

@@ -53,6 +53,10 @@ export class Node {
     return join(release, 'deploy/helm/muster');
   }
 
+  async tagImage(image: string, name: string): Promise<void> {
+    await promisify(execFile)('test/cluster/lab/node.sh', ['tag', this.name, image, name]);
+  }
+
   get address(): string {
     return readFileSync(join(LAB, 'nodes', this.name, 'address'), 'utf8').trim();
   }

@@ -7,7 +7,6 @@ import { LAPTOP_ADDRESS, Node } from './node.ts';
 import { DEADLINE_MS, Terminal } from './terminal.ts';
 import { WebServer } from './web-server.ts';
 
-const PAGE = 'install/helm-flux-argo.md';
 const ID = 'prod-sa';
 export const FOLDER = `apps/web/${ID}`;
 
@@ -49,9 +48,9 @@ export class ProxyRelease {
     this.#peer = await new AgentProcess('peer', flags).ready(DEADLINE_MS);
   }
 
-  /** Runs a block of the guide's section "Plain Helm". */
+  /** Runs a block of the section "Plain Helm" in own-folder.md. */
   async follow(containing: string): Promise<string> {
-    return this.web.follow('Plain Helm', containing, PAGE);
+    return this.web.follow('Plain Helm', containing);
   }
 
   async addAgent(): Promise<void> {

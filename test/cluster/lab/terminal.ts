@@ -1,4 +1,4 @@
-import { execFile, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -63,9 +63,23 @@ export class Terminal {
 
   /** Runs commands, and stops at the first that fails. @returns their standard output */
   async run(script: string): Promise<string> {
+    return this.#execute([...this.#shell, script], ({ stdin }) => stdin?.end());
+  }
+
+  /** Like {@link run} on a pseudo-terminal, and says yes to each question. @returns all that the screen showed */
+  async runAgreeing(script: string): Promise<string> {
+    const onTerminal = ['script', '-qec', `${BASH.join(' ')} "$TYPED"`, '/dev/null'];
+    return this.#execute([`TYPED=${script}`, 'NO_COLOR=1', ...onTerminal], ({ stdin, stdout }) => {
+      stdout?.on('data', (text: string) => {
+        if (text.includes('[y/N]')) stdin?.write('y\n');
+      });
+    });
+  }
+
+  async #execute(command: readonly string[], attend: (child: ChildProcess) => void): Promise<string> {
     const options = { cwd: this.folder, env: this.#env, timeout: DEADLINE_MS };
-    const running = promisify(execFile)('env', [...this.#shell, script], options);
-    running.child.stdin?.end();
+    const running = promisify(execFile)('env', command, options);
+    attend(running.child);
     try {
       return (await running).stdout;
     } catch (error) {

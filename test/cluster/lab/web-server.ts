@@ -2,20 +2,21 @@ import { resolve } from 'node:path';
 import { assert } from 'vitest';
 import { MEMBERLIST_PATH } from '../../../src/memberlist/json/paths.ts';
 import type { MemberJson } from '../../helpers/agent/agent-process.ts';
-import { codeBlock } from './manual.ts';
+import { codeBlock, inOwnFolder, OWN_FOLDER } from './manual.ts';
 import { editSettings } from './settings.ts';
 import type { Terminal } from './terminal.ts';
 
 export const SIDECAR_PAGE = 'install/sidecar.md';
 export const OPERATE_PAGE = 'operate/everyday.md';
 export const REFERENCE = 'install/sidecar-options.md';
+export const HELM_PAGE = 'install/helm-flux-argo.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
 const FILES = 'The files';
 const DOCUMENTED = { id: 'prod-ap', namespace: 'shop', workload: 'deployment/web' };
 
 /**
  * A server from web-chart, with a client that asks its Service five times a second. It adapts the commands of the
- * sidecar's guides.
+ * sidecar's guides to a folder of `muster sidecar`.
  */
 export class WebServer {
   readonly #admin: Terminal;
@@ -27,16 +28,16 @@ export class WebServer {
     this.#names = names;
   }
 
-  documented(heading: string, containing = '', page = SIDECAR_PAGE): string {
+  documented(heading: string, containing = '', page = OWN_FOLDER): string {
     return this.#adapted(codeBlock(page, heading, 'sh', containing));
   }
 
-  async follow(heading: string, containing = '', page = SIDECAR_PAGE): Promise<string> {
+  async follow(heading: string, containing = '', page = OWN_FOLDER): Promise<string> {
     return this.#admin.run(this.documented(heading, containing, page));
   }
 
   /** Writes the files that the guide shows below a heading. */
-  edit(heading: string, page = SIDECAR_PAGE): void {
+  edit(heading: string, page = OWN_FOLDER): void {
     editSettings(this.#admin, page, heading, (block) => this.#adapted(block));
   }
 
@@ -46,7 +47,7 @@ export class WebServer {
 
   /** Writes the cluster's kustomization and overrides by hand. */
   writeFiles(): void {
-    this.edit(FILES, REFERENCE);
+    this.edit(FILES);
   }
 
   /** Installs the server with Helm, starts the client, and prepares a folder for {@link writeFiles}. */
@@ -54,7 +55,7 @@ export class WebServer {
     const { id, namespace } = this.#names;
     await this.install('web-chart', helmFlags);
     await this.#admin.run(`
-      ${this.documented(FILES, 'mkdir', REFERENCE)}
+      ${this.documented(FILES, 'mkdir')}
       helm template web ./web-chart --namespace ${namespace} ${helmFlags} \
         --set-json 'deploymentLabels={"muster.internal/sidecar":"${label}"}' > apps/web/${id}/server.yaml`);
   }
@@ -65,7 +66,7 @@ export class WebServer {
     await this.#admin.run(`
       ln -s ${resolve('test/cluster/lab', chart)} web-chart
       helm install web ./web-chart --namespace ${namespace} --create-namespace ${helmFlags}
-      ${this.documented(PREPARE, 'muster init')}`);
+      ${this.documented(PREPARE, 'muster init', SIDECAR_PAGE)}`);
     const address = await this.kubectl('get service web --output jsonpath={.spec.clusterIP}');
     const request = `timeout 20 wget -qO /dev/null http://${address}/healthz && echo ok`;
     const loop = `until (${request}) 2>/dev/null; do usleep 200000; done; while usleep 200000; do (${request} || date) & done`;
@@ -90,6 +91,10 @@ export class WebServer {
   async apply(): Promise<void> {
     await this.follow('Add the agent', '--kustomize');
     await this.settledAt(2);
+  }
+
+  async checkAgent(): Promise<void> {
+    await this.follow('Check the agent', '', HELM_PAGE);
   }
 
   async restart(): Promise<void> {
@@ -139,7 +144,7 @@ export class WebServer {
 
   #adapted(text: string): string {
     const { id, namespace, workload } = this.#names;
-    return text
+    return inOwnFolder(text)
       .replaceAll(DOCUMENTED.id, id)
       .replaceAll(DOCUMENTED.namespace, namespace)
       .replaceAll(DOCUMENTED.workload, workload);

@@ -7,7 +7,7 @@ import { measured } from '../../helpers/general/measured.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { addToDns, changeDns, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { OPERATE_PAGE, REFERENCE, WebServer } from '../lab/web-server.ts';
+import { OPERATE_PAGE, WebServer } from '../lab/web-server.ts';
 
 // A primary and a standby with two pods each. The primary moves to another node, is lost with it, and is restored
 // during a maintenance.
@@ -65,7 +65,7 @@ async function untilLogged(server: WebServer, code: string): Promise<void> {
 }
 
 async function install(server: WebServer, id: string, host: string): Promise<void> {
-  await server.follow('The files', 'mkdir', REFERENCE);
+  await server.follow('The files', 'mkdir');
   server.writeFiles();
   await admin.run(`
     kubectl create namespace ${id}
@@ -113,7 +113,7 @@ step('move: the primary waits as a copy on another node, and takes over without 
   await Promise.all([delay(60_000), untilLogged(moved, 'REPLICA_IS_NO_COPY')]);
   await primary.follow('Move to another cluster', '', RESTORE_PAGE);
   await primary.settledAt(0);
-  await Promise.all([moved.follow('Check the agent'), admin.run('kubectl delete namespace primary')]);
+  await Promise.all([moved.checkAgent(), admin.run('kubectl delete namespace primary')]);
   await standbyLists(HEALTHY);
   expect(await statuses()).toEqual(before);
 });
@@ -161,7 +161,7 @@ step('maintenance: it outlasts a rollout of all pods', async () => {
 
 step('maintenance: after its end, the primary leads again', async () => {
   expect(await maintenance('maintenance end')).toBe('0');
-  await primary.follow('Check the agent');
+  await primary.checkAgent();
   await standbyLists(HEALTHY);
   expect(await standby.kubectl(`exec deployment/web -c web -- wget -qO- http://${PRIMARY_HOST}/healthz`)).toBe('ok\n');
   expect(await primary.kubectl('logs --selector app=web --container muster --tail -1')).not.toContain(

@@ -12,14 +12,12 @@ import { lastRelease, lastVersion } from '../../helpers/released/release.ts';
 import { Ingress } from '../lab/ingress.ts';
 import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { WebServer } from '../lab/web-server.ts';
+import { HELM_PAGE, WebServer } from '../lab/web-server.ts';
 
 // Sidecars that find each other through CoreDNS. The cluster begins with the last release.
 const step = procedure();
 
 const RESTORE_PAGE = 'operate/backup.md';
-const TUNING_PAGE = 'operate/tuning.md';
-const UPGRADE_PAGE = 'operate/upgrade.md';
 const RELEASE = lastRelease();
 const ID = 'prod-sa';
 const HOST = 'muster.market.example.com';
@@ -101,9 +99,9 @@ async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void)
 
 /** Follows the guide, except that the lab's image has the commit as its tag. */
 async function rollBack(): Promise<void> {
-  web.edit('Roll a sidecar back', UPGRADE_PAGE);
+  web.edit('Roll a sidecar back');
   await admin.run(`sed -i 's/newTag: .*/newTag: "${RELEASE}"/' ${KUSTOMIZATION}`);
-  await web.follow('Roll a sidecar back', '', UPGRADE_PAGE);
+  await web.follow('Roll a sidecar back');
   await web.settledAt(2);
   await web.responds(/^HTTP\S+ 200 [^]*"peer"/);
   await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(lastVersion());
@@ -140,9 +138,9 @@ step('upgrade: the component of the last release is replaced without a gap or a 
   expect((await member())?.state.musterVersion).toContain(lastVersion());
   await expectOwnListed();
   await expectNoGap(async () => {
-    await web.follow('Upgrade a sidecar', '', UPGRADE_PAGE);
+    await web.follow('Upgrade a sidecar');
     await web.settledAt(2);
-    await web.follow('Check the agent');
+    await web.checkAgent();
     await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(currentVersion);
   });
   await web.expectUnharmed();
@@ -150,7 +148,7 @@ step('upgrade: the component of the last release is replaced without a gap or a 
 
 step('rollout: settled pods with a tolerance of 2 s are replaced without a gap, and no new pod is a copy', async () => {
   await expectNoGap(async () => {
-    web.edit('Fail over faster', TUNING_PAGE);
+    web.edit('Fail over faster');
     await reload();
     await web.siblingsSettledAt(2);
     // With this variable, the new pods trust the certificate of the ingress.
@@ -179,7 +177,8 @@ step('failover: when the last server fails, the cluster leaves without a questio
 step(
   'pipeline: its check fails on a wrong port that was only just applied, and passes after the correction',
   async () => {
-    const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${web.documented('Check the agent')}`;
+    const check = web.documented('Check the agent', '', HELM_PAGE);
+    const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${check}`;
     await admin.run(`sed -i s/:8080/:8081/ ${OVERRIDES}`);
     await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow(
       /the server beside this agent (?:is not usable|has no health check)/,

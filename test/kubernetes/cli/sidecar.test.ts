@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { codeBlock } from '../../cluster/lab/manual.ts';
+import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { CHARTS, documents, HEALTHZ, workload } from '../../helpers/cli/sidecar-manifests.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
@@ -128,7 +128,7 @@ test("Helm: the manual's maintenance reaches the workload's namespace, and the c
     helm plugin install apps/web/muster/helm
     helm install web chart --namespace release --post-renderer muster --post-renderer-args apps/web/prod-ap
     echo '  serviceMaintenance: new database' >> apps/web/prod-ap/overrides.yaml
-    ${codeBlock('operate/everyday.md', 'Take a cluster out for maintenance', 'sh', 'apply').split('\n')[0]}`);
+    ${codeBlock(OWN_FOLDER, 'Take a cluster out for maintenance', 'sh', 'apply').split('\n')[0]}`);
   expect(await inDefault()).toBe(before);
   expect(await run('kubectl get -n auth configmap/muster-agent-overrides -o yaml')).toContain('new database');
   expect(await run('kubectl get -n auth services -o name')).toMatch(/muster-agent\n.*-pods\n.*muster-readers/);

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
+import { OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { editSettings } from '../../cluster/lab/settings.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
@@ -69,7 +70,7 @@ test("commonLabels beside a HelmRelease: the preflight names the cause, and the 
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } };
   write(`${CLUSTER}/server.yaml`, stringify(release));
   const followGuide = () =>
-    editSettings({ folder, write }, 'install/helm-flux-argo.md', 'Flux', (text) =>
+    editSettings({ folder, write }, OWN_FOLDER, 'Flux', (text) =>
       text.replace('siblings]', 'siblings, ../muster/readers]'),
     );
   followGuide();

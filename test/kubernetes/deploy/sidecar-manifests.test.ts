@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { codeBlock, codeBlocks, sidecarExample } from '../../cluster/lab/manual.ts';
+import { codeBlock, codeBlocks, inOwnFolder, OWN_FOLDER, sidecarExample } from '../../cluster/lab/manual.ts';
 import { editSettings, mergeBlock } from '../../cluster/lab/settings.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
 import { REPEATING_POD } from '../lab/repeating-pod.ts';
@@ -12,8 +12,6 @@ import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
 
-const PAGE = 'install/sidecar.md';
-const HELM_PAGE = 'install/helm-flux-argo.md';
 const OPERATE_PAGE = 'operate/everyday.md';
 const REFERENCE = 'install/sidecar-options.md';
 const CLUSTER = 'apps/web/prod-ap';
@@ -37,7 +35,8 @@ async function run(script: string): Promise<string> {
 
 const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
 const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.example.com/muster');
-const edit = (heading: string, page: string) => editSettings({ folder, write }, page, heading, withOwnImage);
+const edit = (heading: string, page: string) =>
+  editSettings({ folder, write }, page, heading, (block) => inOwnFolder(withOwnImage(block)));
 const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
 
 /** The workloads that have the agent, as the API server would store them. */
@@ -71,9 +70,9 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
   await run(`
     ln -s ${resolve('deploy')} ${resolve('test/cluster/lab/web-chart')} .
-    ${codeBlock(REFERENCE, 'The files', 'sh')}
+    ${codeBlock(OWN_FOLDER, 'The files', 'sh')}
     cp deploy/sidecar/sample-server.yaml ${CLUSTER}/server.yaml`);
-  edit('The files', REFERENCE);
+  edit('The files', OWN_FOLDER);
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
@@ -92,7 +91,7 @@ test.each(['Deployment', 'StatefulSet', 'DaemonSet'])(
 );
 
 test('component: a chart without a value for the label gets it from a component', async () => {
-  edit('Select the workload', REFERENCE);
+  edit('Select the workload', OWN_FOLDER);
   await run(`${UNLABELLED} > ${CLUSTER}/server.yaml`);
   expect(await withAgent(BUILD)).toMatchObject([web()]);
 });
@@ -135,7 +134,7 @@ test.each([
   ['Change labels and other settings', OPERATE_PAGE],
   ['Patch the agent', REFERENCE],
   ['Proxies and company CAs', 'install/networking.md'],
-  ['Select the workload', REFERENCE],
+  ['Select the workload', OWN_FOLDER],
 ])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
   await repeatEntries();
   edit(heading, page);
@@ -156,7 +155,7 @@ test('a second server passes the preflight with its own namespace and invitation
   const printed = await run(`
     export HOME=$PWD; npx muster init acme; cp deploy/sidecar/sample-server.yaml login.yaml
     kubectl create namespace login; kubectl create serviceaccount default --namespace login
-    ${codeBlock(PAGE, heading, 'sh').replace('--image registry.', '--image own.')}`);
+    ${codeBlock(OWN_FOLDER, heading, 'sh').replace('--image registry.', '--image own.')}`);
   expect(printed).toMatch(/is for prod-ap-login.*deployment.apps\/web created/s);
   expect(printed).not.toMatch(/^warning/m);
 });
@@ -219,7 +218,7 @@ test.each([
       `${CLUSTER}/server.yaml`,
       stringify({ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } }),
     );
-    editSettings({ folder, write }, HELM_PAGE, 'Flux', (text) =>
+    editSettings({ folder, write }, OWN_FOLDER, 'Flux', (text) =>
       withOwnImage(text).replace('siblings]', `${components}]`).replace('value: "true"', `value: ${label}`),
     );
     const objects = await objectsOf(BUILD);
@@ -237,7 +236,7 @@ test.each([
 );
 
 test('service-mesh: the agent has a hook in place of its probes, and the server keeps its own', async () => {
-  edit('Istio and Linkerd', REFERENCE);
+  edit('Istio and Linkerd', OWN_FOLDER);
   const workloads = await withAgent(BUILD);
   expect(workloads).toMatchObject([web({ lifecycle: { postStart: {} } })]);
   expect(JSON.stringify(workloads).match(/\w+Probe/g)).toEqual(['readinessProbe']);
@@ -300,7 +299,7 @@ describe('the post-renderer', () => {
       const path = `PATH=$(${resolve('scripts/install-kubernetes.sh')} ${helm}):$PATH`;
       const renderer = helm === 'helm3' ? 'apps/web/muster/helm/run' : 'muster';
       const follow = async (containing: string) => {
-        const block = codeBlock(HELM_PAGE, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
+        const block = codeBlock(OWN_FOLDER, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
         const installed = block.replace('$(npm root --global)/muster-mesh', resolve('.'));
         await run(`${path}\n${installed.replace('--post-renderer muster', `--post-renderer ${renderer}`)}`);
       };
@@ -327,7 +326,7 @@ describe('the post-renderer', () => {
   );
 
   test("it prints exactly the chart's objects, also with a label and a Secret from the folder", async () => {
-    edit('Select the workload', REFERENCE);
+    edit('Select the workload', OWN_FOLDER);
     await run(`echo 'secretGenerator: [{ name: cache, options: { disableNameSuffixHash: true } }]' >> ${file}`);
     const [before, after] = [await objectsOf(UNLABELLED), await objectsOf(`${UNLABELLED} | ${render}`)];
     expect(after).toHaveLength(before.length);
@@ -408,7 +407,7 @@ describe('the post-renderer', () => {
 });
 
 test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {
-  edit('Argo CD', HELM_PAGE);
+  edit('Argo CD', OWN_FOLDER);
   // Kustomize downloads no chart that it finds here.
   await run(`mkdir -p ${CLUSTER}/charts/web-chart-1.0.0 && cp -RL web-chart ${CLUSTER}/charts/web-chart-1.0.0`);
   const helm = `$(${resolve('scripts/install-kubernetes.sh')} helm3)/helm`;

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
+import { OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { editSettings } from '../../cluster/lab/settings.ts';
 import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
 import { Agents } from '../../helpers/agent/agents.ts';
@@ -205,7 +206,7 @@ step('gateway: the component also removes a load balancer that exists', async ()
   const deploy = `kubectl apply --kustomize apps/web/prod-ap >&2
     kubectl get service muster-agent --namespace shop --output 'jsonpath={.spec.type} {.spec.publishNotReadyAddresses}'`;
   expect(await run(deploy)).toBe('LoadBalancer true');
-  editSettings({ folder, write }, PAGE, HEADING);
+  editSettings({ folder, write }, OWN_FOLDER, HEADING);
   await run('kubectl kustomize apps/web/prod-ap | muster preflight -');
   expect(await run(deploy)).toBe('ClusterIP true');
 });
@@ -228,7 +229,7 @@ step('gateway: a generated route on port 443 and the documented one on port 7946
   await run(`
     ${guide.block('Share port 443 with HTTPS')}
     muster sidecar acme/prod-eu.yaml --workload deploy/sidecar/sample-server.yaml --namespace shop-eu --image own.example.com/muster \
-      --service-url https://shop.eu.example.com ${guide.inline(HEADING, '--gateway')} --output apps/web/prod-eu
+      --service-url https://shop.eu.example.com --gateway gateway/main --output apps/web/prod-eu
     kubectl apply --kustomize apps/web/prod-eu`);
   for (const id of ['prod-eu', 'prod-ap', 'prod-eu'] as const) await startPod(id);
   await untilFormed('prod-ap', 'prod-eu');

@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { codeBlock, sidecarExample } from '../../cluster/lab/manual.ts';
+import { codeBlock, OWN_FOLDER, sidecarExample } from '../../cluster/lab/manual.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // Each test upgrades the folder that `muster sidecar` of 0.9.0 wrote, by the text of the manual, in its own namespace.
@@ -62,7 +62,7 @@ const names = async () => run(`${BUILD} | kubectl create --dry-run=client --file
 
 /** The API server has no nodes, so the rollout would never end. */
 async function upgrade(): Promise<void> {
-  await run(codeBlock('operate/upgrade.md', 'Upgrade a sidecar', 'sh').replace(/kubectl rollout status.*/, 'true'));
+  await run(codeBlock(OWN_FOLDER, 'Upgrade a sidecar', 'sh').replace(/kubectl rollout status.*/, 'true'));
   const image = `own.example.com/muster:${version}`;
   expect(await stored('deployment/web')).toHaveProperty('spec.template.spec.initContainers.0.image', image);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeBlock } from '../../cluster/lab/manual.ts';
+import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { startPipe } from '../../helpers/docs/slack.ts';
 import { healthy, PATIENTLY, untilShown, watchAlarms } from '../lab/alarms.ts';
 import { beginMaintenance, changeLabels, MAINTENANCE, movePrimary, PAGE } from '../lab/everyday-tasks.ts';
@@ -35,7 +35,7 @@ test('planned work by the manual raises no false alarm', async (context) => {
     .poll(async () => (await ap.pod.exec(['doctor'])).stdout, PATIENTLY)
     .toMatch(/^ok +service +is in maint/m);
   ap.edit({ serviceMaintenance: undefined });
-  await follow(ap, codeBlock(PAGE, MAINTENANCE, 'sh', 'kubectl apply'));
+  await follow(ap, codeBlock(OWN_FOLDER, MAINTENANCE, 'sh', 'kubectl apply'));
   await endStep('the end of the maintenance', three);
   expect(messages).toEqual([]);
 });

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { codeBlock } from '../../cluster/lab/manual.ts';
+import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { PATIENTLY, untilShown } from './alarms.ts';
 import type { InvitedSites } from './invited-sites.ts';
 import type { SidecarWorkload } from './sidecar-workload.ts';
@@ -40,10 +40,10 @@ export async function movePrimary(sites: InvitedSites): Promise<void> {
 }
 
 export async function beginMaintenance(sites: InvitedSites, site: SidecarWorkload, id: string): Promise<void> {
-  const { cluster } = parse(codeBlock(PAGE, MAINTENANCE, 'yaml')) as { cluster: { serviceMaintenance: string } };
+  const { cluster } = parse(codeBlock(OWN_FOLDER, MAINTENANCE, 'yaml')) as { cluster: { serviceMaintenance: string } };
   const { serviceMaintenance } = cluster;
   site.edit({ serviceMaintenance });
-  await sites.follow(site, codeBlock(PAGE, MAINTENANCE, 'sh', 'kubectl apply'));
+  await sites.follow(site, codeBlock(OWN_FOLDER, MAINTENANCE, 'sh', 'kubectl apply'));
   const describe = codeBlock(PAGE, MAINTENANCE, 'sh', 'muster describe').replace('prod-ap', id);
   await expect.poll(async () => sites.follow(site, describe), PATIENTLY).toContain(serviceMaintenance);
 }

@@ -79,7 +79,7 @@ export class KeycloakSites {
       await this.#startIngress(site);
       await this.#startAgent(site, tokens);
     }
-    const own = { CHECK_PATH: fromGuide(/`CHECK_PATH=(.+?)`/), CA_FILE: 'ca.crt', LISTEN: PROXY, TOKEN_FILE };
+    const own = { CHECK_PATH: fromGuide(/`checkPath: (.+?)`/), CA_FILE: 'ca.crt', LISTEN: PROXY, TOKEN_FILE };
     for (const { command, variables } of failoverContainers()) {
       this.#spawn('failover proxy', this.standby, command, { ...variables, ...own });
     }

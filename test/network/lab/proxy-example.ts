@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
-import { codeBlock } from '../../cluster/lab/manual.ts';
+import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
 
 interface Container {
   readonly image: string;
@@ -27,9 +27,9 @@ export async function pathWithHaproxy(version: string): Promise<string> {
   return `${stdout.trim()}:${process.env['PATH']}`;
 }
 
-/** The containers of examples/failover, each with its own variables and the settings of the guide. */
+/** The containers of examples/failover, each with its own variables and the settings of a hand-made copy. */
 export function failoverContainers() {
-  const block = codeBlock('use/failover-proxy.md', 'Run the proxy', 'yaml').replace('muster-readers', '127.0.0.1');
+  const block = codeBlock(OWN_FOLDER, 'Run the proxy', 'yaml').replace('muster-readers', '127.0.0.1');
   const settings = [...block.matchAll(/- (\w+)=(.*)/g)].map(([, name = '', value = '']) => ({ name, value }));
   const example = resolve('examples/failover');
   const manifest = readFileSync(join(example, 'proxy.yaml'), 'utf8').replaceAll('/etc/failover', example);

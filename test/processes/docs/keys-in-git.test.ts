@@ -61,17 +61,15 @@ function secretFilesOf(line: string): readonly string[] {
   return [invited, created, redirected].flatMap((match) => match?.[1] ?? []);
 }
 
-test('the sidecar guide stages the manifests, and none of its three invitations', () => {
+test('the commands for a folder of your own stage the manifests, and not the invitation', () => {
   const { folder, run, keysOnDisk, stagedKeys } = repository();
   cpSync('deploy/sidecar/sample-server.yaml', join(folder, 'server.yaml'));
-  cpSync('deploy/sidecar/sample-server.yaml', join(folder, 'login.yaml'));
-  const headings = readFileSync('docs/install/sidecar.md', 'utf8')
-    .split(/^## /m)
-    .filter((section) => /^ *muster (?:init|invite)/m.test(section))
-    .map((section) => section.slice(0, section.indexOf('\n')));
-  const commands = headings.flatMap((heading) => codeBlocks('install/sidecar.md', heading, 'sh')).flatMap(commandsOf);
+  const commands = [
+    ...codeBlocks('install/sidecar.md', 'Prepare the image, the mesh and a server', 'sh'),
+    ...codeBlocks('install/own-folders.md', 'Write a folder with muster sidecar', 'sh'),
+  ].flatMap(commandsOf);
   run(commands.filter((command) => /^muster (?:init|invite|sidecar)/.test(command)).join('\n'));
-  expect(keysOnDisk().filter((file) => file.endsWith('.yaml'))).toHaveLength(3);
+  expect(keysOnDisk().filter((file) => file.endsWith('.yaml'))).toHaveLength(1);
   expect(stagedKeys()).toEqual([]);
   expect(run('git ls-files')).toContain('apps/web/prod-ap/kustomization.yaml');
 });

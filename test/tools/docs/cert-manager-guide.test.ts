@@ -55,7 +55,7 @@ const sidecar: Recipe = async (folder, id) => {
   writeFileSync(join(folder, 'server.yaml'), `${server}      volumes: [{ name: cache, emptyDir: {} }]`);
   for (const name of ['certificate.yaml', 'muster.yaml', 'kustomization.yaml']) {
     const text = readFileSync(`examples/cert-manager/${name}`, 'utf8');
-    writeFileSync(join(folder, name), text.replaceAll('prod-eu', id));
+    writeFileSync(join(folder, name), text.replaceAll('prod-eu', id).replace(/^resources: \[/m, '$&server.yaml, '));
   }
   writeFileSync(join(folder, 'kustomization.yaml'), 'components: [muster, muster/siblings]', { flag: 'a' });
   return run('kubectl', ['kustomize', folder]);

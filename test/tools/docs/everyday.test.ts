@@ -175,7 +175,7 @@ test('changing the DNS names of a cluster: clients leave it only for the mainten
   const labels = { role: 'primary' };
   await ap.applyOverrides({ labels, serviceMaintenance: 'new address' });
   await untilListed([eu, us], (list) => list.length === 2);
-  const update = codeBlock(PAGE, 'Change labels and other settings', 'sh');
+  const update = codeBlock(PAGE, 'Change labels and other settings', 'sh', 'invite');
   await follow(ap, update.replace('--keep-keys', '--host gossip.ap.example.com'));
   await expect.poll(() => ap.pod.log.join(''), { timeout: START_MS }).toContain('GOSSIP_CERTIFICATE_RELOADED');
   await follow(

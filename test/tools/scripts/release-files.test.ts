@@ -81,7 +81,7 @@ describe('the files of a release', () => {
     const programsIn = (path: string): string => shell(`cd ${path} && find . -type f -perm -u+x | sort`);
     expect(programsIn(`'${build}'`)).toContain('./deploy/sidecar/helm/run\n');
     expect(programsIn('.cache/muster/*/dist')).toBe(programsIn(`'${build}'`));
-    // docs/operate/upgrade.md has users of the executable copy the component from the checkout.
+    // docs/install/own-folders.md has users of the executable copy the component from the checkout.
     expect(shell(`diff -r apps/muster '${component}'`)).toBe('');
 
     writeFileSync(join(home, 'kustomization.yaml'), 'kind: Component\ncomponents: [apps/muster]');
