@@ -77,6 +77,7 @@ async function allAgentsShow(args: string, expected: RegExp): Promise<void> {
 async function allProxiesLeadTo({ ingress }: Site): Promise<void> {
   const backend = "get ingress muster-failover --output 'jsonpath=http://{..service.name}:{..service.port.number}'";
   for (const site of SITES) {
+    await laptop.run(kubectl(site, 'rollout status deployment/muster-failover'));
     const url = await laptop.run(kubectl(site, backend));
     // Several requests, so that both pods are likely to get one.
     const requests = kubectl(site, `exec deployment/web -c web -- timeout 20 wget -qO- -S ${`${url} `.repeat(8)}`);
