@@ -108,12 +108,13 @@ test('plain Helm: the post-renderer adds the agent, and the result passes the pr
   expect(run(block.replace(' --cluster', ''))).not.toMatch(/^problem/m);
 });
 
+const selectorsOf = (text: string) => text.match(/^ {2}selector:\n(?: {4}.*\n)+/gm);
+
 test('Flux: a HelmRelease gets the post-renderer, and with commonLabels the Services still select its pods', () => {
   useChart();
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' }, spec: {} };
   write('base/web/server.yaml', stringify(release));
   expect(built()).toMatch(/postRenderers[^]*muster-settings/);
-  const selectorsOf = (text: string) => text.match(/^ {2}selector:\n(?: {4}.*\n)+/gm);
   const before = selectorsOf(built());
   run(`echo 'commonLabels: { team: shop }' >> ${SITE}/kustomization.yaml`);
   expect(selectorsOf(built())).not.toEqual(before);
@@ -136,16 +137,19 @@ test("moving over: only the overrides' ConfigMap differs from the folder of must
   run(`
     muster init acme; cp base/web/server.yaml .; sed -i '/^readers:/d' sites.yaml
     ${commands.filter((command) => command.startsWith('muster ')).join('\n')}`);
-  const others = (path: string) => objectsOf(built(path)).filter(({ kind }) => kind !== 'ConfigMap');
-  expect(others(SITE)).toEqual(others('apps/web/prod-ap'));
+  const [moved, own] = [SITE, 'apps/web/prod-ap'].map((path) =>
+    objectsOf(built(path)).filter(({ kind }) => kind !== 'ConfigMap'),
+  );
+  expect(moved).toEqual(own);
 });
 
+const commandsIn = (page: string, heading: string, containing: string) =>
+  commandsOf(codeBlock(page, heading, 'sh', containing));
+/** The guides show two sites. Each command that names the primary is repeated for a third. */
+const forThree = (commands: readonly string[]) =>
+  commands.length + commands.filter((command) => command.endsWith('prod-ap')).length;
+
 test('three sites with the proxy take at most 12 commands, a fourth 4, and an upgrade of all 6', () => {
-  const commandsIn = (page: string, heading: string, containing: string) =>
-    commandsOf(codeBlock(page, heading, 'sh', containing));
-  /** The guides show two sites. Each command that names the primary is repeated for a third. */
-  const forThree = (commands: readonly string[]) =>
-    commands.length + commands.filter((command) => command.endsWith('prod-ap')).length;
   const address = commandsIn(PROXY, 'Publish the address', '').length;
   const installation = [
     ...commandsIn(GUIDE, PREPARE, 'muster init'),

@@ -112,6 +112,9 @@ describe('the version', () => {
   });
 });
 
+const commandsIn = (name: string, heading: string) =>
+  codeBlocks(name, heading, 'sh').flatMap((block) => commandsOf(block.replaceAll(/ &&\n */g, '\n')));
+
 describe('the guides', () => {
   it('begin Troubleshooting with a row for each category but HEALTHY', () => {
     const [opening = ''] = page('operate/troubleshooting.md').split(/^## /m);
@@ -134,8 +137,6 @@ describe('the guides', () => {
   });
 
   it('give for a folder of your own only commands that the tests of such folders run', () => {
-    const commandsIn = (name: string, heading: string) =>
-      codeBlocks(name, heading, 'sh').flatMap((block) => commandsOf(block.replaceAll(/ &&\n */g, '\n')));
     const tested = ['Add the agent', 'Upgrade a sidecar'].flatMap((heading) => commandsIn(OWN_FOLDER, heading));
     expect(tested).toEqual(
       expect.arrayContaining(commandsIn('install/own-folders.md', 'Write a folder with muster sidecar')),
