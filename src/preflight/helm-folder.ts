@@ -3,7 +3,7 @@ import { type Finding, problem } from '../base/finding.ts';
 import type { Manifest } from './manifests.ts';
 import { WORKLOAD } from './objects.ts';
 
-export interface HelmPlaces {
+interface HelmPlaces {
   /** The cluster's folder and the post-renderer's script, as words for the shell. */
   readonly folder: string;
   readonly renderer: string;

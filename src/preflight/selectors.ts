@@ -3,7 +3,7 @@ import { short } from '../base/text.ts';
 import type { Manifest } from './manifests.ts';
 import { SERVICE_PORTS, type Sidecar } from './objects.ts';
 
-const AGENT_LABEL = 'muster.internal/agent';
+export const AGENT_LABEL = 'muster.internal/agent';
 
 /**
  * Warns if Muster's Services select by labels that the pods of a HelmRelease may lack. It is only a warning, because

@@ -6,10 +6,10 @@ import { parseJson } from '../../base/json.ts';
 import { ExplainedError } from '../../base/text.ts';
 import { LiveNamespace } from '../../preflight/namespace.ts';
 import { AGENT_CONTAINER } from '../../preflight/objects.ts';
+import { AGENT_LABEL } from '../../preflight/selectors.ts';
 import { type Cluster, required } from './survey.ts';
 import { kubectlCommand, type Target } from './target.ts';
 
-const AGENT_LABEL = 'muster.internal/agent';
 /** How long the kubelet and the agent get to deliver and read changed files, once the pod is annotated. */
 const DELIVERY_MS = 10_000;
 

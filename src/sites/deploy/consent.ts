@@ -2,7 +2,7 @@
 import type { Dialogue } from '../../platform/process/dialogue.ts';
 import type { DeployFlags } from './target.ts';
 
-export interface Stakes {
+interface Stakes {
   /** Whether the cluster lacks the agent's Secret, so that nothing shows that it is the right one. */
   readonly isFirstInstall: boolean;
   /** Whether the server's own fields would change, or a maintenance would end. */

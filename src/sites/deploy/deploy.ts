@@ -20,7 +20,7 @@ import { AGENT_SECRET, kubectlCommand, READERS_SECRET } from './target.ts';
 import { type Rollout, rolloutOf } from './workload.ts';
 
 /** What a deployment needs of the program around it. */
-export interface Host {
+interface Host {
   readonly showFindings: (findings: readonly Finding[]) => void;
   /** Returns the lines that say how to go on with plain Helm. */
   readonly helmLines: () => readonly string[];

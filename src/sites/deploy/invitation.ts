@@ -89,7 +89,17 @@ export async function trialInvitation(target: Target, { localTime }: AdminInvoca
 /** Invites a site that the folder of the mesh does not list, and returns its file. */
 export async function invite(target: Target, invocation: AdminInvocation): Promise<string> {
   const { id, meshFolder } = target;
-  const { config, notices } = valueOf(await inviteCluster(meshFolder, argumentsOf(target), invocation));
+  const confirm: AdminInvocation['confirm'] = async (question) => {
+    const answer = await invocation.confirm(question);
+    if (answer !== 'unasked') return answer;
+    // The invitation's own message would suggest --yes.
+    throw new ErrorWithCommand(
+      printable(
+        `nothing was changed, because --yes does not answer that warning. Update ${meshFolder}, or confirm on a terminal`,
+      ),
+    );
+  };
+  const { config, notices } = valueOf(await inviteCluster(meshFolder, argumentsOf(target), { ...invocation, confirm }));
   invocation.say(
     printable(`Invited ${id}. Keep ${invitationPath(meshFolder, id)} secret, and commit the changes in ${meshFolder}.`),
   );

@@ -19,7 +19,7 @@ import {
 } from './objects.ts';
 import type { ClusterFacts } from './plan.ts';
 import { SiteSecrets } from './secrets.ts';
-import { type Target, type WorkloadName } from './target.ts';
+import type { Target, WorkloadName } from './target.ts';
 import { ownerOf } from './workload.ts';
 
 const MONITORING_API = 'monitoring.coreos.com/v1';

@@ -253,6 +253,13 @@ test('deploy: a problem of the preflight stops it before the invitation', async 
   expect((await withoutWrites(checkout, 'muster deploy ap --secrets-only --yes', 3)).text).toMatch(/^problem +port/m);
 });
 
+/** Returns the indented commands of a message, with the chart of the test. */
+const commandsIn = (text: string) =>
+  (text.match(/^ {2}(?!kubectl .* get service).*/gm) ?? [])
+    .join('\n')
+    .replaceAll('RELEASE CHART', 'web chart')
+    .replaceAll('VALUES', 'values.yaml');
+
 test('plain Helm: deploy creates the Secret, and the commands that it prints add the agent', async () => {
   using checkout = new Checkout(clusters);
   checkout.write('chart/Chart.yaml', '{ apiVersion: v2, name: web, version: 1.0.0 }');
@@ -262,11 +269,6 @@ test('plain Helm: deploy creates the Secret, and the commands that it prints add
     ap create namespace $NS; ap create serviceaccount default
     sed -i 's|^workload: base|chart: Deployment/web\\ncluster: { serviceCheckUrl: "http://127.0.0.1:8080/healthz" }|' sites.yaml
     muster init acme; muster render; muster deploy ap --secrets-only --yes`);
-  const commandsIn = (text: string) =>
-    (text.match(/^ {2}(?!kubectl .* get service).*/gm) ?? [])
-      .join('\n')
-      .replaceAll('RELEASE CHART', 'web chart')
-      .replaceAll('VALUES', 'values.yaml');
   const { text } = await withoutWrites(checkout, 'muster deploy ap', 0);
   const printed = await checkout.run(
     `export HELM_DATA_HOME=$LAB/helm\n${commandsIn(text)}\nap get deployment/web -o yaml`,

@@ -1,24 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { nodeId } from '../../../src/base/brands.ts';
 import { err, ok } from '../../../src/base/result.ts';
 import { refusalOf } from '../../../src/sites/deploy/consent.ts';
 import { dnsLines, INBOUND_SERVICE } from '../../../src/sites/deploy/dns.ts';
 import { type Facts, type FolderFacts, planOf } from '../../../src/sites/deploy/plan.ts';
 import type { DeployFlags, Target } from '../../../src/sites/deploy/target.ts';
+import { MEMBER, TARGET } from '../../helpers/sites/target.ts';
 
-const MEMBER = { mesh: 'acme', id: nodeId('eu'), address: { host: 'muster.eu.example.com', port: 7946 } };
-const TARGET: Target = {
-  ...MEMBER,
-  context: 'prod-eu',
-  namespace: 'shop',
-  hasGateway: false,
-  folder: 'sites/eu',
-  extras: undefined,
-  meshFolder: 'acme',
-  helm: undefined,
-  hasReaders: false,
-  hasProxy: false,
-};
 const INSTALLED: Facts = {
   server: 'https://api.example.com',
   hasNamespace: true,
@@ -112,15 +99,15 @@ describe('the plan of muster deploy', () => {
   });
 });
 
-test.each<[string, string, DeployFlags, 'yes' | 'no' | 'unasked', RegExp | undefined]>([
-  ['--yes confirms an update', '', { yes: true }, 'no', undefined],
-  ['the answer yes confirms', 'first harm', {}, 'yes', undefined],
+test.each<[string, string, DeployFlags, 'yes' | 'no' | 'unasked', RegExp]>([
+  ['--yes confirms an update', '', { yes: true }, 'no', /^confirmed$/],
+  ['the answer yes confirms', 'first harm', {}, 'yes', /^confirmed$/],
   ['the answer no refuses', '', {}, 'no', /^nothing was changed$/],
   ['without a terminal, an update takes --yes', '', {}, 'unasked', /add --yes/],
   ['--yes does not confirm a first install', 'first', { yes: true }, 'unasked', /--secrets-only --yes/],
   ['a first install is asked despite --yes', 'first', { yes: true }, 'no', /^nothing was changed$/],
   ['--secrets-only alone does not confirm', 'first', { secretsOnly: true }, 'unasked', /--secrets-only --yes/],
-  ['--secrets-only --yes confirms a first install', 'first', { yes: true, secretsOnly: true }, 'no', undefined],
+  ['--secrets-only --yes confirms a first install', 'first', { yes: true, secretsOnly: true }, 'no', /^confirmed$/],
   [
     '--yes refuses a change of the server, even on a terminal',
     'harm',
@@ -131,7 +118,7 @@ test.each<[string, string, DeployFlags, 'yes' | 'no' | 'unasked', RegExp | undef
   ['without a terminal, --yes is not suggested for a change of the server', 'harm', {}, 'unasked', /without --yes/],
 ])('consent: %s', async (_name, stakes, flags, answer, expected) => {
   const given = { isFirstInstall: stakes.includes('first'), harmsServer: stakes.includes('harm') };
-  expect(await refusalOf(given, flags, async () => answer)).toEqual(expected && expect.stringMatching(expected));
+  expect((await refusalOf(given, flags, async () => answer)) ?? 'confirmed').toMatch(expected);
 });
 
 const balancer = (ingress: readonly object[], type = 'LoadBalancer') =>
