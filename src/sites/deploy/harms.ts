@@ -1,4 +1,5 @@
 /** Finds the changes that reach beyond the agent, and that nobody may confirm in advance. */
+import { format } from 'node:util';
 import { isRecord } from '../../base/json.ts';
 import { firstOf, printable, short } from '../../base/text.ts';
 import { AGENT_CONTAINER, FILE_HOLDER, WORKLOAD } from '../../preflight/objects.ts';
@@ -51,8 +52,8 @@ function changedOwnFields(before: KubernetesObject, after: KubernetesObject): re
     .map((path) => {
       const name = path.replace(`${POD}.`, '');
       const hasValues = /^spec\.replicas$|ontainers\[[^\]]+\]\.image$/.test(path);
-      const [from, to] = [old, next].map((fields) => String(fields.get(path) ?? 'none'));
-      return printable(hasValues ? `${name} from ${from} to ${to}` : name);
+      const [from, to] = [old, next].map((fields) => fields.get(path) ?? 'none');
+      return printable(hasValues ? format('%s from %s to %s', name, from, to) : name);
     });
 }
 

@@ -5,10 +5,10 @@ import { shownError } from '../../../src/sites/deploy/kubectl.ts';
 import { holdsCredentials, type KubernetesObject } from '../../../src/sites/deploy/objects.ts';
 import { ownerOf, rolloutOf } from '../../../src/sites/deploy/workload.ts';
 
-const DONE = { observedGeneration: 1, conditions: [{ type: 'Progressing', reason: 'NewReplicaSetAvailable' }] };
+const DONE: object = { observedGeneration: 1, conditions: [{ type: 'Progressing', reason: 'NewReplicaSetAvailable' }] };
 const AGENT = { name: 'muster', image: 'muster:2' };
 
-function web({ kind = 'Deployment', metadata = {}, spec = {}, marks = {}, pod = {}, status = DONE as object } = {}) {
+function web({ kind = 'Deployment', metadata = {}, spec = {}, marks = {}, pod = {}, status = DONE } = {}) {
   const template = { metadata: marks, spec: { containers: [{ name: 'web', image: 'web:1' }], ...pod } };
   return {
     apiVersion: 'apps/v1',
