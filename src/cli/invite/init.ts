@@ -39,10 +39,11 @@ export async function runInit(name: string, { dir = name, user }: InitFlags): Pr
   ${folder}/${POLICY_KEY}  lets its holder remove clusters and grant access to them
 ${ignoreNotice(dir)}
 
-Next, write an invitation for each cluster:
+For sidecars, describe the clusters in sites.yaml (docs/install/sidecar.md).
+Otherwise, write an invitation for each cluster:
   muster invite prod-eu --host muster.eu.example.com --output ${invitation}
 
-Give it to the cluster's sidecar or Helm chart, or start an agent from it:
+Give it to the cluster's Helm chart, or start an agent from it:
   muster up ${invitation}
 ${user === undefined ? '' : `\n${signInAdvice(dir, user)}\n`}`);
   return ExitCode.ok;

@@ -148,6 +148,9 @@ async function applyServer(run: Run, proposal: Proposal): Promise<void> {
   const workload = titleOf(workloadAfter(folders, proposal));
   const rollout = serverRollout(folders, proposal);
   if (server.length > 0) await apply(run, folders.server, target.folder);
+  if (proposal.extras.length > 0) {
+    invocation.say(printable(`${target.extras} follows after the check. If this run ends earlier, repeat it.`));
+  }
   if (survey.workload === undefined || agentIn(WORKLOAD.parse(survey.workload).spec.template) === undefined) {
     invocation.say(printable(`From now on, your pipeline must apply ${target.folder}, or it removes the agent again.`));
   }
