@@ -33,7 +33,8 @@ describe.for(releasesWith('watch'))('the data folder of $release', ({ path }) =>
     await agent.exited;
     expect(await readFile(join(data, 'history.json.gz'))).not.toEqual(await readFile(join(path, 'history.json.gz')));
     const released = await watchIn(path);
-    expect(JSON.stringify(released)).toContain('"fault":{"reply":{"outcome":"gatewayError","status":502}');
+    const fault = { reply: { outcome: 'gatewayError', status: 502 }, isFirm: true };
+    expect(Object.values(released.urls)).toContainEqual(expect.objectContaining({ fault }));
     expect(await watchIn(data)).toEqual({ urls: released.urls });
   });
 });
