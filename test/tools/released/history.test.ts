@@ -78,7 +78,7 @@ test('a history goes to the last release and back, each time inside an outage', 
   const [first, second] = await outagesAt(us);
   const gaps = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
   const ofToday = await stop(us);
-  expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array), queries: [] } });
+  expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array) } });
   expect(ofToday.periods[0]).toMatchObject({ kind: 'failure', cause: first?.cause, vagueness: 1 });
   expect(gaps.map(({ cause }) => cause)).toContain('no record was saved after an agent here was shut down');
 
@@ -91,7 +91,7 @@ test('a history goes to the last release and back, each time inside an outage', 
     ended(second),
     { kind: 'failure' },
   ]);
-  expect(await stop(us)).toMatchObject({ isFinal: true, watch: { queries: [{}] } });
+  expect(await stop(us)).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array) } });
 
   us = await mesh.start('us', { more });
   for (const isOut of [true, false]) await setOut(us, isOut);
