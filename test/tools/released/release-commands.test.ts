@@ -79,6 +79,10 @@ test.for(mixedBuilds())('upgrade: each command of %s works with an agent of %s',
   await Promise.all([watch(/tier/), events(/tier/)]);
 
   const signed = async (line: string): Promise<string> => run(`${line} --dir ${dir} --http ${eu.http}`);
+  await signed('maintenance start us --reason INC-42');
+  expect(await run('members -o json')).toContain('INC-42');
+  await signed('maintenance end us');
+  expect(await run('members -o json')).not.toContain('INC-42');
   await expectDirectivesToWork(signed, await mesh.write('policy.yaml', POLICY));
 
   us.kill('SIGTERM');
