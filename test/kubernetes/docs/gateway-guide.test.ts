@@ -165,7 +165,8 @@ afterAll(async () => {
 step('gateway: Traefik accepts the listeners', async () => {
   await writeCertificate(folder, 'gateway');
   await run(`
-    ln -s ${resolve('deploy')} "$KUBECONFIG" .
+    ln -s ${resolve('deploy')} .
+    ln -s "$KUBECONFIG" kubeconfig
     mkdir readers && echo ${TOKEN} >readers/token
     kubectl apply --server-side --filename "$(${resolve('scripts/install-gateway-api.sh')})"
     for name in gateway shop shop-eu; do kubectl create namespace $name; done
