@@ -13,11 +13,11 @@ import { err, ok } from '../../base/result.ts';
 import { addressOf, type HostPort } from './address.ts';
 import type { DialStep } from './dial-step.ts';
 import { usableProxyFor, withDirectFallback } from './direct-fallback.ts';
-import { inTlsHandshake } from './failure-reason.ts';
+import { beforeCertificate, inTlsHandshake } from './failure-reason.ts';
 import { KEEP_ALIVE_MS } from './keep-alive.ts';
 import { namingStalls, Overdue, withinLimits } from './limits.ts';
 import { sharedLookups } from './lookups.ts';
-import { peerCertificateOf } from './peer-certificate.ts';
+import { hasPeerCertificate, peerCertificateOf } from './peer-certificate.ts';
 import { forwardProxyOf, type HttpProxy } from './proxy.ts';
 import { connectHandshake, proxyFailure, socksHandshake } from './proxy-handshake.ts';
 import { staggered } from './staggered.ts';
@@ -217,7 +217,12 @@ async function secured(connection: Socket, host: string, tls: TlsOptions, signal
   // With `acceptsExpired`, the verification result is checked below instead, because Node.js calls no hook for a
   // certificate that OpenSSL refuses. No data is sent before that check.
   const socket = startTls(connection, host, acceptsExpired === undefined ? tls : { ...tls, rejectUnauthorized: false });
-  await ready(socket, 'secureConnect', signal);
+  // Node.js shows the certificate of a failed handshake only while it reports the error.
+  const noteProgress = (error: Error): void => {
+    if (!hasPeerCertificate(socket)) beforeCertificate(error);
+  };
+  await ready(socket.once('error', noteProgress), 'secureConnect', signal);
+  socket.off('error', noteProgress);
   if (inspect === undefined && (acceptsExpired === undefined || socket.authorized)) return socket;
   const code = String(socket.authorizationError);
   try {

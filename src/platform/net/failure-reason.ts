@@ -63,6 +63,21 @@ export function inTlsHandshake(error: Error, proxy: HttpProxy | undefined): Erro
   return Object.assign(error, { isInHandshake: true, through: proxy && proxyName(proxy) });
 }
 
+/** Marks the error of a TLS handshake in which the server has presented no certificate, for {@link rejectsHello}. */
+export function beforeCertificate(error: Error): void {
+  Object.assign(error, { isBeforeCertificate: true });
+}
+
+/**
+ * Whether the server has sent the TLS alert `handshake_failure` in place of a certificate. It then has none, or accepts
+ * nothing that the client offers. With TLS 1.2, the same alert after the certificate asks for a client certificate.
+ */
+export function rejectsHello(error: unknown): boolean {
+  const { code, isBeforeCertificate }: Readonly<Record<string, unknown>> = Object(error);
+  // The middle of the code differs between the versions of OpenSSL.
+  return isBeforeCertificate === true && /^ERR_SSL_.*_ALERT_HANDSHAKE_FAILURE$/.test(String(code));
+}
+
 /**
  * The connection failures that callers act on. `other_authority` means that the server's certificate is not from the
  * authority that the client was given. `not_http` and `not_tls` mean that the server responded in another protocol.

@@ -14,6 +14,12 @@ export function peerCertificateOf(socket: TLSSocket): X509Certificate | undefine
   return presented?.raw === undefined ? undefined : certificateFromDer(presented.raw);
 }
 
+/** Whether the peer has presented a certificate. It parses nothing, so it is safe in a listener. */
+export function hasPeerCertificate(socket: TLSSocket): boolean {
+  const presented: Partial<PeerCertificate> | null = socket.getPeerCertificate();
+  return presented?.raw !== undefined;
+}
+
 /** Returns a certificate and its issuers in DER. Node.js links them by name, and verifies no signature for that. */
 export function derChainOf(leaf: Partial<DetailedPeerCertificate>): readonly Buffer[] {
   const chain: Buffer[] = [];

@@ -49,7 +49,7 @@ export interface Chain {
   readonly authorities: string;
 }
 
-interface LenientTls {
+export interface LenientTls {
   readonly rejectUnauthorized: false;
   readonly secureContext: SecureContext;
 }
@@ -59,10 +59,13 @@ interface LenientTls {
  * group, because a server that prefers it would ask for its share, which costs a round trip.
  */
 const CLASSICAL_GROUPS = 'X25519:P-256:P-384:P-521';
+/** The default groups of OpenSSL with their post-quantum key share, and the two other hybrids of ML-KEM. */
+const ALL_GROUPS = 'DEFAULT:?SecP256r1MLKEM768:?SecP384r1MLKEM1024';
 
 /** The TLS options that all requests share, because creating a context would double the cost of each request. */
 let withoutAuthorities: LenientTls | undefined;
 let withAuthorities: LenientTls | undefined;
+let withAllGroups: LenientTls | undefined;
 let authoritiesDigest: string | undefined;
 
 /** The TLS options for a URL whose clients may trust a CA that this pod lacks. */
@@ -77,9 +80,15 @@ export function tlsWithAuthorities(): LenientTls {
   return withAuthorities;
 }
 
-function lenientTls(ca: string[]): LenientTls {
+/** Like {@link tlsWithAuthorities}, for a server that may accept only a post-quantum key share. */
+export function tlsWithAllGroups(): LenientTls {
+  withAllGroups ??= lenientTls(trustedAuthorities(), ALL_GROUPS);
+  return withAllGroups;
+}
+
+function lenientTls(ca: string[], ecdhCurve = CLASSICAL_GROUPS): LenientTls {
   // Without `allowPartialTrustChain`, OpenSSL would not check the dates of the last issuer that the server sends.
-  const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, ecdhCurve: CLASSICAL_GROUPS });
+  const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, ecdhCurve });
   return { rejectUnauthorized: false, secureContext };
 }
 
