@@ -1,14 +1,20 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import { countAgents } from '../../../base/count-agents.ts';
+import { preferText } from '../../../base/preference.ts';
 import { localMemberJson, timeJson } from '../../../memberlist/json/memberlist-json.ts';
 import { LOCAL_INFO_PATH } from '../../../memberlist/json/paths.ts';
 import { INFO } from '../../../memberlist/json/response-shapes.ts';
+import type { JudgedMemberlist } from '../../../memberlist/judged-list.ts';
 import { listState, readinessOf } from '../../../memberlist/port/readiness.ts';
 import { formatHostPort } from '../../../platform/net/address.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 /** Serves the status of this agent and a summary of the memberlist. */
-export function registerInfo(app: FastifyInstance, { port, now, version, responses }: RouteContext): void {
+export function registerInfo(
+  app: FastifyInstance,
+  { port, now, version, responses }: RouteContext,
+  list?: JudgedMemberlist,
+): void {
   const startedAt = new Date(now()).toISOString();
   app.get(LOCAL_INFO_PATH, { config: { access: 'read' }, schema: SCHEMA }, async (request, reply) => {
     const info = responses.get(request, 'info', () => jsonResponse(infoOf()));
@@ -50,6 +56,7 @@ export function registerInfo(app: FastifyInstance, { port, now, version, respons
         certificateIssuedAt: timeJson(outside.validity?.from),
         certificateExpiresAt: timeJson(outside.validity?.to),
       },
+      prefer: list && preferText(list.defaultOrder),
       checksLastKnown: port.checksLastKnown,
       neverWorked: port.neverWorked?.(),
       warningsByCode: port.warningsByCode?.(),
