@@ -6,6 +6,7 @@ import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { agentText, shownState } from '../../memberlist/verdict/member-state.ts';
 import { timeLeftText } from '../../memberlist/verdict/problems.ts';
 import { type Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
+import type { ServiceNote } from '../../memberlist/verdict/service.ts';
 import { type Category, POLICY_WORDS, type SignInWord, signInWord } from '../../memberlist/verdict/verdict.ts';
 import type { Style } from '../../platform/observability/colors.ts';
 import type { JudgedList } from '../../remote/judged-list.ts';
@@ -173,8 +174,13 @@ function listedColumn({ key, title, isProminent }: ListedField): MemberColumn {
   return { title: title.toUpperCase(), ...shrinking, cell: ({ state }) => state[key] ?? '-' };
 }
 
+/** Whether a note explains the member's category. It then stands among the problems, not in place of the status. */
+function isCause(note: ServiceNote | undefined): note is ServiceNote & { readonly kind: 'unusable' | 'warning' } {
+  return note?.kind === 'unusable' || note?.kind === 'warning';
+}
+
 function problemCell({ verdict: { problems, serviceNote } }: JudgedMember): Cell {
-  const causes = serviceNote?.kind === 'unusable' ? [...problems, serviceNote] : problems;
+  const causes = isCause(serviceNote) ? [...problems, serviceNote] : problems;
   if (causes.length === 0) return { text: '-' };
   const style = SEVERITY_STYLES[problems[0]?.severity ?? 'warning'];
   return { text: causes.map(({ summary }) => summary).join(', '), style };
@@ -207,7 +213,7 @@ function apiServerCell({ peerState, apiServer: { status, message } }: JudgedMemb
 
 function serviceCell(member: JudgedMember): Cell {
   const note = member.verdict.serviceNote;
-  return note === undefined || note.kind === 'unusable' ? serviceStatusCell(member) : { text: note.summary };
+  return note === undefined || isCause(note) ? serviceStatusCell(member) : { text: note.summary };
 }
 
 function serviceStatusCell({ service }: JudgedMember): Cell {

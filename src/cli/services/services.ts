@@ -27,13 +27,8 @@ export async function runServices(flags: OutputFlags & ServicesQuery): Promise<E
     const columns = services.some((each) => marksText(each) !== undefined)
       ? [...COLUMNS, { title: 'STATUS', isStatus: true }]
       : COLUMNS;
-    const rows = services.map(({ id, url, labels, lastKnown, lastResort, responds }) =>
-      [
-        id,
-        url,
-        labelsText(labels) || '-',
-        lastResort === true ? 'last resort' : (marksText({ lastKnown, responds }) ?? 'ready'),
-      ]
+    const rows = services.map(({ id, url, labels, lastResort, ...marks }) =>
+      [id, url, labelsText(labels) || '-', lastResort === true ? 'last resort' : (marksText(marks) ?? 'ready')]
         .slice(0, columns.length)
         .map((text) => ({ text })),
     );

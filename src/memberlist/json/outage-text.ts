@@ -40,7 +40,7 @@ export function ongoingOutage<Outage extends { readonly kind: string; readonly e
   category: Category,
   periods: readonly Outage[] = [],
 ): Outage | undefined {
-  if (category === 'HEALTHY') return undefined;
+  if (category === 'HEALTHY' || category === 'WARNING') return undefined;
   return periods.findLast(({ kind, end }) => kind !== 'unobserved' && end === undefined);
 }
 

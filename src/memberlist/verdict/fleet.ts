@@ -15,7 +15,7 @@ import {
   signInProblem,
 } from './problems.ts';
 import { Relays, TRAFFICS } from './relays.ts';
-import { isDownForMaintenance, type ServiceNote, serviceNoteOf } from './service.ts';
+import { hasWarning, isDownForMaintenance, type ServiceNote, serviceNoteOf } from './service.ts';
 import type { Category, Health, Problem, Verdict } from './verdict.ts';
 
 /** Judges the members of a memberlist. A verdict depends on the member, the time, the local member and the relays. */
@@ -125,7 +125,7 @@ function categoryOf(member: MemberFacts, health: Health, note?: ServiceNote): Ca
   if (isUnusable && (health === 'HEALTHY' || health === 'WARNING')) return 'UNUSABLE';
   if (health !== 'HEALTHY') return health;
   if (note?.kind === 'maintenance') return 'MAINTENANCE';
-  return unreachable === true ? 'WARNING' : health;
+  return unreachable === true || hasWarning(service) ? 'WARNING' : health;
 }
 
 function healthOf({ peerState, left }: MemberFacts, [worst]: readonly Problem[]): Health {

@@ -91,9 +91,10 @@ const SERVICE_WORDS = {
 
 export function serviceFact({ verdict: { service, category } }: JudgedMember): Fact {
   if (service === undefined) return NONE;
-  const { status, message, url, maintenance } = service;
-  const marks = marksText(service);
-  const tone = service.responds === false ? 'failing' : 'lacking';
+  const { status, message, url, maintenance, lastKnown, responds } = service;
+  // The service's warnings are left out, because the pages show them with the member's state.
+  const marks = marksText({ lastKnown, responds });
+  const tone = responds === false ? 'failing' : 'lacking';
   if (marks !== undefined) return { text: marks, title: url, tone: category === 'UNKNOWN' ? 'quiet' : tone };
   if (maintenance !== undefined) return { text: `maintenance: ${maintenance}`, title: maintenance };
   if (status === 'READY' && url !== undefined && !URL.canParse(url))

@@ -87,7 +87,8 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       policyKeys: member.state.policy?.keys.join(', '),
       apiServer: { ...member.apiServer, since: timeOf(member.apiServer.since, now) },
       service: serviceFacts(member, members, now),
-      hasUrlNeverWorked: port.neverWorked?.().includes(member.id) === true,
+      // A URL that never worked does not always cause a warning. If it does, `problems` already says so.
+      hasUrlNeverWorked: member.service?.neverWorked !== true && port.neverWorked?.().includes(member.id) === true,
       hasAuthority: member.state.certificateAuthority !== undefined,
       ...endpoint(member),
       ownPage: ownPageOf(member),

@@ -17,6 +17,8 @@ const TRAITS = {
   'a URL that does not respond': { failsUrlTest: true },
   'a last known URL that responds': { lastKnown: { responds: true } },
   'a last known URL that does not respond': { lastKnown: { responds: false } },
+  'a hold': { heldBack: true },
+  'a URL that never worked': { neverWorked: true },
   'a warning': { decoded: { overridesRefused: true } },
   'an error': { decoded: { apiServer: { status: 'UNREACHABLE', message: '', since } } },
   'a suspected agent': { state: 'SUSPECTED_DEAD' },
@@ -49,6 +51,14 @@ test.each<[(keyof typeof TRAITS)[], Category, Health]>([
   [['a working service', 'a last known URL that responds'], 'HEALTHY', 'HEALTHY'],
   [['a working service', 'a last known URL that does not respond'], 'UNUSABLE', 'HEALTHY'],
   [['a working service', 'a last known URL that does not respond', 'a dead agent'], 'FAILED', 'FAILED'],
+
+  [['a working service', 'a hold'], 'WARNING', 'HEALTHY'],
+  [['a working service', 'a hold', 'an error'], 'DEGRADED', 'DEGRADED'],
+  [['a working service', 'a hold', 'a last known URL that responds'], 'WARNING', 'HEALTHY'],
+  [['a working service', 'a URL that never worked'], 'WARNING', 'HEALTHY'],
+  [['a working service', 'a URL that never worked', 'a URL that does not respond'], 'UNUSABLE', 'HEALTHY'],
+  [['a working service', 'a URL that never worked', 'an unjudged agent'], 'UNKNOWN', 'HEALTHY'],
+  [['a URL that never worked', 'a maintenance'], 'MAINTENANCE', 'HEALTHY'],
 
   [['an unjudged agent'], 'UNKNOWN', 'HEALTHY'],
   [['an unjudged agent', 'a suspected agent'], 'UNKNOWN', 'SUSPECTED'],
