@@ -32,3 +32,8 @@ export function parsePreferences(lists: readonly string[]): Result<readonly Pref
 export function preferText(prefer: readonly Preference[]): string {
   return prefer.map(({ key, value }) => (value === undefined ? key : `${key}=${value}`)).join(',');
 }
+
+/** Whether these labels have the key of a preference, and its value if it has one. */
+export function hasPreferred(labels: Readonly<Record<string, string>>, { key, value }: Preference): boolean {
+  return Object.hasOwn(labels, key) && (value === undefined || labels[key] === value);
+}

@@ -9,6 +9,7 @@ import { documentText } from '../terminal/document.ts';
 import { parseOutput } from '../terminal/flags.ts';
 import { type Column, renderTable } from '../terminal/table.ts';
 import { asLines } from '../terminal/text.ts';
+import { orderWarning } from './order-warning.ts';
 
 const COMMAND = 'muster services';
 const COLUMNS: readonly Column[] = [{ title: 'NAME' }, { title: 'URL' }, { title: 'LABELS', least: 12 }];
@@ -21,6 +22,8 @@ export async function runServices(flags: OutputFlags & ServicesQuery): Promise<E
     if (!response.ok) return response;
     const { value: services, raw, warning } = response.value;
     if (warning !== undefined) warn(COMMAND, warning);
+    const wrongOrder = await orderWarning(node, services, flags.prefer);
+    if (wrongOrder !== undefined) warn(COMMAND, wrongOrder);
     if (form !== 'table') return ok(documentText(raw, form));
     if (services.length === 0) warn(COMMAND, 'found no usable service. To see why, run:\n  muster members');
     // The column STATUS comes last and only when needed, so that the other columns stay where scripts expect them.

@@ -94,3 +94,8 @@ export function parseTarget(text: string): Result<string, string> {
   if (scheme === '' && isValid) return ok(formatHostPort(place));
   return err('must be HOST:PORT, dns://NAME:PORT or dns+srv://_SERVICE._PROTO.NAME with a port from 1 to 65535');
 }
+
+/** Returns the same text for URLs that differ only in the case of the host, a default port or a final slash. */
+export function comparableUrl(url: string): string {
+  return (URL.parse(url)?.href ?? url).replace(/\/$/, '');
+}

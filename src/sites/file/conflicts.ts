@@ -1,7 +1,8 @@
 /** Finds the problems of sites.yaml that only a comparison of its sites shows. */
-import { preferText } from '../../base/preference.ts';
+
+import { hasPreferred, preferText } from '../../base/preference.ts';
 import { quote } from '../../base/text.ts';
-import { formatHostPort } from '../../platform/net/address.ts';
+import { comparableUrl, formatHostPort } from '../../platform/net/address.ts';
 import { proxiedSites } from './proxied.ts';
 import type { Site } from './sites.ts';
 
@@ -24,7 +25,7 @@ const UNIQUE: readonly Unique[] = [
   },
   {
     key: 'cluster.serviceUrl',
-    valueOf: ({ cluster: { serviceUrl } }) => (URL.parse(serviceUrl)?.href ?? serviceUrl).replace(/\/$/, ''),
+    valueOf: ({ cluster: { serviceUrl } }) => comparableUrl(serviceUrl),
     message: (other) => `is also the URL of ${other}: give each site one that leads only there`,
   },
   {
@@ -53,10 +54,7 @@ function duplicates(sites: readonly Site[], { key, valueOf, message }: Unique): 
 function unmatchedPreference(site: Site, sites: readonly Site[]): readonly string[] {
   const [first] = site.cluster.prefer ?? [];
   if (first === undefined) return [];
-  const { key, value } = first;
-  const isMatched = sites.some(
-    ({ cluster: { labels = {} } }) => Object.hasOwn(labels, key) && (value ?? labels[key]) === labels[key],
-  );
+  const isMatched = sites.some(({ cluster: { labels = {} } }) => hasPreferred(labels, first));
   const fact = `begins with ${quote(preferText([first]))}, but no site has that in cluster.labels`;
   return isMatched ? [] : [`${site.sourceOf('cluster.prefer')}: ${fact}`];
 }

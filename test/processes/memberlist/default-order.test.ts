@@ -34,3 +34,22 @@ test('cluster.prefer is reloaded, and orders every view unless a reader has a pr
     .poll(async () => (await us.get('/metrics')).text(), PATIENTLY)
     .toContain('muster_member_label{member="eu",key="role",value="primary"} 1');
 });
+
+test('a mistyped order and a copied URL are reported by real agents, until they are corrected', async () => {
+  const { agent, override } = await servingMesh({ us: {}, eu: {} });
+  const us = agent('us');
+  const muster = async (command: string) => runMuster([command, '--http', us.http]);
+  const headline = async () => textOf(await (await us.get(MEMBERLIST, { accept: 'text/html' })).text(), 'h1');
+  const [primary] = await listServices(createClient({ server: `http://${us.http}` }), { prefer: 'role=primary' });
+
+  await override('us', { prefer: 'role=primray', serviceUrl: primary?.url });
+  await expect.poll(headline, PATIENTLY).toBe('The order matches nobody');
+  expect(await muster('services')).toMatchObject({ code: 0, stderr: expect.stringContaining('role=primray') });
+  const { stdout } = await muster('doctor');
+  expect(stdout).toMatch(/^warning +order +no cluster has the label role=primray/m);
+  expect(stdout).toMatch(/^warning +failover +eu, us publish the same URL/m);
+
+  await override('us', { prefer: 'role=primary' });
+  await expect.poll(headline, PATIENTLY).toBe('All 2 clusters healthy');
+  expect((await muster('doctor')).stdout).not.toMatch(/no cluster has|the same URL/);
+});

@@ -11,7 +11,7 @@ import { grid } from './grid.ts';
 import { groupKeys } from './groups.ts';
 import { found, memberTable } from './member-table.ts';
 import { outageStrips } from './outage-strips.ts';
-import { attention, clientsGet, headline, lastOutage, versions } from './overview.ts';
+import { attention, clientsGet, headline, lastOutage, versions, wrongOrder } from './overview.ts';
 import { jsonLink, type PageQuery, viewHref } from './page-query.ts';
 
 /** How many of the latest changes are shown below the list. The page of changes shows the rest. */
@@ -47,7 +47,8 @@ export function memberlistPage(
   const changes = changeLines(port, now);
   const shared = frame(port, now, version);
   const past = port.outages?.(DAY_MS);
-  const head = headline(members, port.status(), query);
+  const order = services && wrongOrder(services, members, query);
+  const head = headline(members, port.status(), query, order !== undefined);
   const troubles = attention(members, port.status(), past, query, now);
   const needsAttention = troubles.items.length > 0 || troubles.lost !== undefined;
   const isSmall = members.length <= SMALL_MESH;
@@ -56,6 +57,7 @@ export function memberlistPage(
     ...shared,
     notices: shared.notices.filter(({ what }) => what !== ISOLATED || head.detail === ''),
     ...head,
+    wrongOrder: order,
     clients: services && clientsGet(members, services, query),
     // Above a current problem, an outage that has ended would read like a recovery.
     lastOutage: past === undefined || needsAttention ? undefined : lastOutage(past),
