@@ -35,7 +35,7 @@ export function checkSharedUrls(members: readonly ListedMember[]): readonly Find
     .filter(([, owners]) => owners.length > 1)
     .map(([url, owners]) => {
       const ids = owners.map(({ id }) => id);
-      const text = `${firstOf(ids, MAX_NAMED)} publish the same URL, ${url}, so clients cannot fail over between them`;
-      return warning('failover', text, 'Give each cluster a serviceUrl that leads only there');
+      const text = `${firstOf(ids, MAX_NAMED)} publish the same URL, ${url}, so clients cannot choose between them`;
+      return warning('shared URL', text, 'Give each cluster a serviceUrl that leads only there');
     });
 }

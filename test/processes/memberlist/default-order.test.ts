@@ -47,7 +47,7 @@ test('a mistyped order and a copied URL are reported by real agents, until they 
   expect(await muster('services')).toMatchObject({ code: 0, stderr: expect.stringContaining('role=primray') });
   const { stdout } = await muster('doctor');
   expect(stdout).toMatch(/^warning +order +no cluster has the label role=primray/m);
-  expect(stdout).toMatch(/^warning +failover +eu, us publish the same URL/m);
+  expect(stdout).toMatch(/^warning +shared URL +eu, us publish the same URL/m);
 
   await override('us', { prefer: 'role=primary' });
   await expect.poll(headline, PATIENTLY).toBe('All 2 clusters healthy');

@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parsePreferences } from '../../../src/base/preference.ts';
+import type { Result } from '../../../src/base/result.ts';
 import { checkOrder, checkSharedUrls } from '../../../src/cli/doctor/order.ts';
 import { createHttpApp } from '../../../src/http/app.ts';
 import { LOCAL_INFO_PATH } from '../../../src/memberlist/json/paths.ts';
@@ -18,10 +19,12 @@ function site(id: string, role: string, more: Partial<SourceMember> = {}, servic
 
 const OWN = site('prod-eu', 'standby', { isLocal: true });
 
-function order(text: string) {
-  const parsed = parsePreferences([text]);
-  return parsed.ok ? parsed.value : expect.unreachable(parsed.error);
+function succeeded<Value>(result: Result<Value, unknown>): Value {
+  if (!result.ok) throw new Error(JSON.stringify(result.error));
+  return result.value;
 }
+
+const order = (text: string) => succeeded(parsePreferences([text]));
 
 async function agent(prefer: string, others: readonly SourceMember[] = [site('us', 'primary')]) {
   const { appOptions, port } = fakeSurroundings({ rateLimit: { rate: 10_000, burst: 10_000 } });
@@ -32,10 +35,7 @@ async function agent(prefer: string, others: readonly SourceMember[] = [site('us
   app.addHook('onRequest', async ({ url }, reply) => (refused.has(url) ? reply.code(503).send() : undefined));
   onTestFinished(async () => app.close());
   const url = await app.listen({ host: '127.0.0.1', port: 0 });
-  const members = async () => {
-    const list = await fetchMemberlist({ url: new URL(url) });
-    return list.ok ? list.value.members : expect.unreachable(list.error.message);
-  };
+  const members = async () => succeeded(await fetchMemberlist({ url: new URL(url) })).members;
   return {
     port,
     refused,
@@ -45,10 +45,7 @@ async function agent(prefer: string, others: readonly SourceMember[] = [site('us
       return { headline: textOf(body, 'h1'), notice: textOf(body, 'p', 'data-key="order"') };
     },
     services: async (...flags: readonly string[]) => runInProcess(['services', ...flags], { MUSTER_HTTP: url }),
-    doctor: async () => {
-      const info = await fetchInfo({ url: new URL(url) });
-      return checkOrder(info.ok ? info.value.value : expect.unreachable(info.error.message), await members());
-    },
+    doctor: async () => checkOrder(succeeded(await fetchInfo({ url: new URL(url) })).value, await members()),
   };
 }
 
@@ -105,7 +102,7 @@ describe('an order that matches nobody', () => {
 
   test('leaves the headline to an outage of all servers', async () => {
     const { port, page } = await agent('role=primray');
-    port.list = port.list.map((each) => ({ ...each, decoded: { ...each.decoded, serviceMaintenance: 'upgrade' } }));
+    port.list = [{ ...OWN, decoded: { ...OWN.decoded, serviceMaintenance: 'upgrade' } }];
     expect(await page()).toEqual({ headline: 'No server is usable', notice: expect.stringContaining('primray') });
   });
 
@@ -131,5 +128,7 @@ test.each<[string, Partial<SourceMember>, number]>([
 ])('doctor: another member at %s with %j causes %i warnings of a shared URL', async (url, more, count) => {
   const { members } = await agent('', [member('plain'), member('simple'), site('us', 'primary', more, url)]);
   const text = expect.stringContaining('prod-eu, us publish the same URL, https://prod-eu.example.com,');
-  expect(checkSharedUrls(await members())).toMatchObject(Array(count).fill({ text, isWarning: true }));
+  expect(checkSharedUrls(await members())).toMatchObject(
+    Array.from({ length: count }, () => ({ text, isWarning: true })),
+  );
 });
