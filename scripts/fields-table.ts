@@ -25,6 +25,8 @@ export const COMMON_FIELDS: readonly string[] = [
   'service.url',
   'service.status',
   'service.responds',
+  'service.heldBack',
+  'service.neverWorked',
   'serviceMaintenance',
   'state.apiEndpoint',
   'state.apiPort',

@@ -44,6 +44,8 @@ test.each([
   ['cutOff', MEMBERLIST, 'dark'],
   ['after', MEMBERLIST, 'light'],
   ['failure', '/members/eu', 'light'],
+  ['warning', MEMBERLIST, 'light'],
+  ['warning', '/members/eu', 'dark'],
 ] as const)('%s: %s has no layout or accessibility errors', async (scene, path, scheme) => {
   showScene(stage.port, 6, scene);
   const tab = await browser.open(stage.url(path), { ...PHONE, scheme });

@@ -1,5 +1,6 @@
 /** A server that is held back, or whose URL has never worked, in every view. It is a warning, and stays usable. */
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { checkAgent } from '../../../src/cli/doctor/agent.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
 import { runInProcess, runOnTerminal } from '../../helpers/cli/in-process.ts';
 import { site } from '../../helpers/memberlist/sites.ts';
@@ -21,7 +22,7 @@ async function agent(marks: Partial<SourceMember>) {
   const json = async (url: string) => (await app.inject(url)).json<{ id: string }[]>();
   const ids = async (url: string) => (await json(url)).map(({ id }) => id).toSorted();
   const printed = async (...args: string[]) => (await runOnTerminal(args, env)).stdout.replaceAll(/\s+/g, ' ');
-  return { app, env, json, ids, printed };
+  return { app, port, env, json, ids, printed };
 }
 
 describe.each([
@@ -84,4 +85,17 @@ test('describe gives the warnings of a last known service too', async () => {
   const description = await printed('describe', 'b');
   expect(description).toContain('still in /services');
   expect(description).toContain(NEVER_WORKED);
+});
+
+test.each([
+  [true, HOLD],
+  [false, 'the server in this pod does not pass its check'],
+])("doctor warns of the own server's hold, unless its pod fails now (passes: %s)", async (passes, reason) => {
+  const { port, env } = await agent({});
+  port.list = [{ ...site('ready', 0), isLocal: true, heldBack: true }];
+  Object.assign(port, { passesServiceCheck: () => passes });
+  const { findings } = await checkAgent({ url: new URL(env.MUSTER_HTTP) }, undefined);
+  expect(findings.filter(({ what }) => what === 'service')).toMatchObject([
+    { text: expect.stringContaining(reason), isWarning: true },
+  ]);
 });

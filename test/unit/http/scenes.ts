@@ -15,9 +15,9 @@ const TIMEOUT = 'connection timed out (host down, or blocked by a firewall)';
 /**
  * In `failure` the server of the primary `eu` has failed nine minutes ago, and in `siteDown` all of `eu`. In `after`,
  * its server is back since a minute. In `cutOff`, the agent of the standby `us`, which shows the page, has lost all
- * gossip.
+ * gossip. In `warning`, the primary is held back, and its URL has never worked from `us`.
  */
-export type Scene = 'rest' | 'failure' | 'siteDown' | 'after' | 'cutOff';
+export type Scene = 'rest' | 'failure' | 'siteDown' | 'after' | 'cutOff' | 'warning';
 
 type Changes = NonNullable<Parameters<typeof member>[1]>;
 type Entry = Omit<JournalEntry, 'seq'>;
@@ -32,6 +32,7 @@ export function showScene(port: FakePort, size: number, scene: Scene): void {
     siteDown: size === 2 ? { ...lost, lastKnown: { responds: false } } : lost,
     after: { decoded: { service: { ...READY, since: unixMillis(NOON - MINUTE) } } },
     cutOff: { ...lost, lastKnown: { responds: true }, isUnjudged: true },
+    warning: { heldBack: true, neverWorked: true },
   };
   const list = Array.from({ length: size }, (_, at) =>
     site(at, at === 0 || (scene === 'cutOff' && at > 1) ? ofPrimary[scene] : {}),
@@ -88,5 +89,6 @@ function eventsOf(scene: Scene, list: readonly SourceMember[], start: number, ca
     entry(543, 'outageEnded', { outage: 'failure', cause, seconds: 540 }),
   ];
   const cutOff = [entry(3, 'isolated', { id: nodeId('us') }), ...deaths];
-  return { rest: [], failure, siteDown: [began, ...deaths], after: [...failure, ...recovery], cutOff }[scene];
+  const after = [...failure, ...recovery];
+  return { rest: [], warning: [], failure, siteDown: [began, ...deaths], after, cutOff }[scene];
 }
