@@ -61,7 +61,7 @@ open-tunnels takes --program and --rival (the main.js of another build).
 fleet takes --nodes (default 300; each run also has a tenth of them), --settle (quiet time before each step; default 10), --interval (default 10000)
 and --program. It needs kubectl.
 service takes --nodes (sites; default 5), --failures (default 8), --settle (default 90) and --idle (default 120).
-standby takes --rounds (of each fault; default 5) and --settle (the rest before each fault; default 60).
+standby takes --rounds (of each fault; default 5) and --settle (the rest before each fault; default 70; under 60, recoveries include a hold).
 Both take --rival (the main.js of another build, which runs at the same time) and --program, and need consul.
 outages takes --rival (the main.js of another build, inside its checkout).
 reads takes --nodes, --settle, --rival and --program as upkeep does, and --idle (the reads of each list; default 65).

@@ -15,8 +15,8 @@ const ROUNDS = 5;
  * after the last change.
  */
 const SETTLE_S = 90;
-/** A URL that fails again within a minute counts as flapping. */
-const REST_S = 60;
+/** A server that fails again within a minute of its return is held back, and some pods see its return late. */
+const REST_S = 70;
 /** Consul's datacenters compare their whole state once a minute, and so do resting pods. */
 const IDLE_S = 120;
 const INSIDE = new URL('./service/inside.ts', import.meta.url);

@@ -54,9 +54,11 @@ test('public check: a broken primary stays out across failed lookups and a 429, 
   const refusals = () => Math.max(...primary.hosts.map((host) => primary.nginx.checksOf(host, 401)));
   const before = refusals();
   primary.nginx.respondWith(401);
-  await untilListed(standby.pods, BOTH_HEALTHY);
+  // The primary is held back for a minute now, because this was its second failure in a row.
+  await untilPrimary(standby.pods, 'works', ({ service }) => service?.status === 'READY' && service.responds !== false);
   // Two minutes of inconclusive results, which end any failure, would be 24 requests.
   expect(refusals() - before).toBeLessThan(12);
+  await untilListed(standby.pods, BOTH_HEALTHY);
 });
 
 test('public check: doctor warns of a cache that responds for a broken ingress, but not of one that obeys no-cache', async (context) => {

@@ -11,8 +11,8 @@ import { SERVED_BY } from '../lab/site-user.ts';
 
 // All sites have default settings, so none of them checks its own public URL.
 
-/** This is far more than the 15 s in which a fault shows, and the 30 s for which a URL can be held back. */
-const DEADLINE_MS = 3 * HANG_MS;
+/** This is far more than the 15 s in which a fault shows, and the minute for which a server can be held back. */
+const DEADLINE_MS = 5 * HANG_MS;
 const INGRESS_LAG_MS = 6_000;
 
 const sharedSites = shareDefaultSites();

@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { OUTAGES_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { MEMBER, OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
-import { type AgentProcess, MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { type AgentProcess, MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
 import { agentsOf } from '../../helpers/agent/agents.ts';
 import { SidecarMesh } from '../../helpers/agent/sidecar-mesh.ts';
 import { runInProcess, runOnTerminal } from '../../helpers/cli/in-process.ts';
@@ -25,6 +25,8 @@ import {
 import { text, textOf } from '../../unit/http/html.ts';
 
 const PAUSE_MS = 2_000;
+/** A site whose incidents follow each other within a minute is held back, and has a warning. */
+const WORKING = ['HEALTHY', 'WARNING'];
 /** No view may say this of a server that returns an error, or that works. */
 const SILENCE = /(?:does|do|did) not respond|not responding|no response/i;
 
@@ -87,14 +89,15 @@ test.concurrent.for([1, 2])('all views give one true account of each incident, w
     await expectDoctors(us, site, incident);
     await compareUntil(us, site, incident, () => performance.now() >= endsAt);
     await site.suffer('none');
-    await compareUntil(us, site, incident, (category) => category === 'HEALTHY');
+    await compareUntil(us, site, incident, (category) => WORKING.includes(category));
     await expectRecord(us, site.id, incident, slack, earlier);
     await untilAllWork(us);
   }
 });
 
 async function untilAllWork(agent: AgentProcess): Promise<void> {
-  await agent.waitFor((all) => all.filter(({ category }) => category === 'HEALTHY').length === 3, START_MS, 'all work');
+  const works = ({ category, service }: MemberJson): boolean => category === 'HEALTHY' || service?.heldBack === true;
+  await agent.waitFor((all) => all.filter(works).length === 3, START_MS, 'all work');
 }
 
 async function outagesOf(agent: AgentProcess, id: string) {
@@ -165,7 +168,7 @@ function expectAgreement(
     /^Health: +(\w+)/m.exec(seen.describe)?.[1],
   ];
   expect(categories, about).toEqual(categories.map(() => category));
-  expect(seen.problems, about).toBe(['HEALTHY', 'MAINTENANCE'].includes(category) ? '' : `${id}\n`);
+  expect(seen.problems, about).toBe([...WORKING, 'MAINTENANCE'].includes(category) ? '' : `${id}\n`);
   // The history keeps the first cause, which may have other words than the present one.
   const recorded = seen.outages.find(({ end }) => end === undefined)?.cause;
   expect(recorded, about).toEqual(sentence && expect.stringMatching(incident.truth));
@@ -184,6 +187,7 @@ function expectAgreement(
     const clients = textOf(seen.list, 'p', 'data-key="clients"');
     for (const view of [...present, clients, seen.services]) expect(view, about).not.toMatch(SILENCE);
   }
+  if (category === 'WARNING') for (const view of [...present, row]) expect(view, about).toContain('held back');
   if (sentence === undefined) return;
   expect(sentence, about).toMatch(incident.truth);
   // Of a dead member that is no longer listed, the views say that its agent is silent, and since when.
