@@ -54,7 +54,7 @@ export interface JudgedMember extends MemberFacts {
 
 export function factsOf(member: SourceMember): MemberFacts {
   const { apiServer: _, apiServerUnknown: __, authServer, ...others } = member.decoded;
-  const { service: _health, serviceUrl: _url, serviceMaintenance: _reason, ...state } = others;
+  const { service: _health, serviceUrl: _url, serviceMaintenance: _reason, urlHint: _hint, ...state } = others;
   return {
     id: member.id,
     address: member.address,
