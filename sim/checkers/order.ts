@@ -12,9 +12,9 @@ const OUTBOUND_WITHIN_CYCLES = 35;
 /** The time in which the order follows up to four URLs: two requests, and a pause before each, ms. */
 const FOLLOWS_WITHIN_MS = 10_000;
 const OPEN_REQUESTS = 4;
-/** A URL that fails again within `AGAIN_MS` of a recovery is held back for `HOLD_MS` after the next one. */
+/** An entry that fails again within `AGAIN_MS` of a recovery is held back for `HOLD_MS` after the next one. */
 const AGAIN_MS = 60_000;
-const HOLD_MS = 30_000;
+const HOLD_MS = 60_000;
 
 /** When each of these conditions was last true for a process. */
 interface Times {
@@ -27,7 +27,8 @@ interface Times {
   readonly failed: Map<string, number>;
   /** The list lacked the URL. An entry that returns is held back until a request has had its result. */
   readonly missing: Map<string, number>;
-  /** The URLs whose last failure began soon after the one before it, until their hold-down has passed. */
+  readonly listed: Map<string, number>;
+  /** The URLs whose last failure or absence began soon after the one before it, until their hold has passed. */
   readonly flapping: Set<string>;
 }
 
@@ -46,23 +47,26 @@ export const order: CheckerFactory = (world) => {
       responded: new Map(),
       failed: new Map(),
       missing: new Map(),
+      listed: new Map(),
       flapping: new Set(),
     };
     timesOf.set(life, times);
     if (isInTouch(world, observer)) times.inTouch = world.now;
     for (const url of world.ingress.urls) {
       if (world.ingress.outcome(observer, url) === 'response') times.responded.set(url, world.now);
-      else noteFailure(times, url);
+      else noteOutage(times, 'failed', url);
     }
     return times;
   }
 
-  function noteFailure({ responded, failed, flapping }: Times, url: string): void {
-    const before = failed.get(url);
-    failed.set(url, world.now);
-    if (before === undefined || (responded.get(url) ?? before) <= before) return;
-    if (world.now - before <= AGAIN_MS + FOLLOWS_WITHIN_MS) flapping.add(url);
-    else flapping.delete(url);
+  function noteOutage(times: Times, kind: 'failed' | 'missing', url: string): void {
+    const at = (each: ReadonlyMap<string, number>): number => each.get(url) ?? Number.NEGATIVE_INFINITY;
+    const before = Math.max(at(times.failed), at(times.missing));
+    const hadReturned = at(times.responded) > at(times.failed) && at(times.listed) > at(times.missing);
+    times[kind].set(url, world.now);
+    if (!hadReturned) return;
+    if (world.now - before <= AGAIN_MS + FOLLOWS_WITHIN_MS) times.flapping.add(url);
+    else times.flapping.delete(url);
   }
 
   /** Whether the observer has had the time to miss a member in gossip, and to request its URL. */
@@ -86,7 +90,10 @@ export const order: CheckerFactory = (world) => {
     const times = timesOf.get(life);
     if (times === undefined) return;
     const listed = new Set(life.reader?.services?.values());
-    for (const url of world.ingress.urls) if (!listed.has(url)) times.missing.set(url, world.now);
+    for (const url of world.ingress.urls) {
+      if (listed.has(url)) times.listed.set(url, world.now);
+      else noteOutage(times, 'missing', url);
+    }
   }
 
   function sampleAll(): void {
@@ -97,7 +104,7 @@ export const order: CheckerFactory = (world) => {
   world.listenServers(sampleAll);
   world.ingress.listen(({ life, url, wasLost }) => {
     const times = timesOf.get(life);
-    if (wasLost && times !== undefined) noteFailure(times, url);
+    if (wasLost && times !== undefined) noteOutage(times, 'failed', url);
   });
   return {
     invariant: 'order',
@@ -121,7 +128,7 @@ export const order: CheckerFactory = (world) => {
         let ahead: string | undefined;
         for (const [id, url] of services) {
           const isOwn = id === observer.id;
-          // The hold-down begins when the reader sees the recovery, which it does only while the entry is listed.
+          // The hold begins when the reader sees the recovery, which it does only while the entry is listed.
           const backAt = Math.max(
             ...[times.failed, times.missing].map((at) => at.get(url) ?? Number.NEGATIVE_INFINITY),
           );

@@ -1,4 +1,5 @@
 import { unixMillis } from '../../src/base/brands.ts';
+import type { UrlHint } from '../../src/base/metadata.ts';
 import type { ServiceObservations } from '../../src/base/service-causes.ts';
 import type { Identity } from '../../src/gossip/contract/input.ts';
 import type { MemberRecord } from '../../src/store/record.ts';
@@ -19,8 +20,12 @@ export function identityOf(host: Host): Identity {
  */
 export function metadataOf(
   host: Host,
-  { service, failedCheck, failsOnlyPublicCheck, failsOnlyByTimeout, passesPublicCheck } = host.observed,
+  observed: ServiceObservations & { readonly urlHint?: UrlHint | undefined } = {
+    ...host.observed,
+    urlHint: host.urlHint,
+  },
 ): Uint8Array {
+  const { service, failedCheck, failsOnlyPublicCheck, failsOnlyByTimeout, passesPublicCheck, urlHint } = observed;
   const { labelsSet } = host;
   const { name, region } = host.isReplica ? { name: host.id, region: '' } : host;
   return encodeMetadata({
@@ -32,6 +37,7 @@ export function metadataOf(
     ...(failsOnlyPublicCheck && { failsOnlyPublicCheck }),
     ...(failsOnlyByTimeout && { failsOnlyByTimeout }),
     ...(passesPublicCheck && { passesPublicCheck }),
+    ...(urlHint && { urlHint }),
     ...(host.sidecar && { serviceUrl: serviceUrlOf(host) }),
     ...(host.isInMaintenance && { serviceMaintenance: 'planned' }),
     ...(host.role === 'relay' ? { relaysGossip: true } : {}),
@@ -44,8 +50,8 @@ export function observationsOf(result: ServiceResult): ServiceObservations {
   return { service: { status: STATUSES[result], since: unixMillis(EPOCH), message: '' } };
 }
 
-export function serviceUrlOf({ isCopy, isReplica, id, name }: Host): string {
-  return isCopy ? COPY_URL : `https://${isReplica ? id : name}.example.com`;
+export function serviceUrlOf({ isCopy, isReplica, id, name, hasNewUrl }: Host): string {
+  return isCopy ? COPY_URL : `https://${isReplica ? id : name}.${hasNewUrl ? 'new.' : ''}example.com`;
 }
 
 /** The number of label changes that a record has. */

@@ -71,13 +71,10 @@ export class NodeRunner {
     life.note(input, now.wall, config);
     const effects = life.core.handle(input, now);
     if (this.hasServices)
-      life.reader ??= new Reader(
-        host.id,
-        life,
-        config,
-        () => host.clock.read(time.now),
-        life.surroundings ?? { requester: ingress.requesterOf(host, life) },
-      );
+      life.reader ??= new Reader(host.id, life, config, () => host.clock.read(time.now), {
+        ...(life.surroundings ?? { requester: ingress.requesterOf(host, life) }),
+        publishHint: (hint) => sidecars.publishHint(host, life, hint),
+      });
     life.reader?.stepped(effects);
     // A copy has started with a backup of the Secret.
     if (host.readsStateAfter !== undefined && !host.isCopy) secrets.of(host).writeIfDue(life, time.now);

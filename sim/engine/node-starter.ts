@@ -59,6 +59,7 @@ export class NodeStarter {
     const { seed, time, config: common, hasFixedSchedule, signatures, sidecars, ingress, runner } = this.#setup;
     this.#lives += 1;
     host.observed = UNOBSERVED;
+    host.urlHint = undefined;
     const config = host.isReplica ? replicaConfig(host, common) : hostConfig(host, common);
     const isFixed = common.fixedSchedule === true || hasFixedSchedule?.(host) === true;
     const core = new GossipCore({

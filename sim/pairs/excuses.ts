@@ -48,6 +48,10 @@ export const EXCUSES = {
     page: 'docs/limits.md',
     says: 'At a URL that has never worked for an agent, only 502, 504, 52x and an expired certificate count. So an ingress that has returned 503 from the start keeps its place',
   },
+  replacedUrl: {
+    page: 'docs/limits.md',
+    says: 'A URL that has replaced another is judged in the same way after a maintenance, and by a new pod whose cluster has not stored its fault yet.',
+  },
   noneWorked: {
     page: 'docs/limits.md',
     says: 'Until any URL has worked, not even those replies count',

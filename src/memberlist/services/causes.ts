@@ -19,13 +19,15 @@ const VAGUENESS = {
 /** This is true of a member that has withdrawn its `READY`, has just started, or has returned with a question open. */
 export const UNCONFIRMED = 'its agent did not confirm that its server works';
 const PUBLIC_CHECK_FAILED = 'its public check failed';
+const NEVER_WORKED = '; it has never worked from here, so if it works for clients, start and end a maintenance';
 
 /** What this agent knows of a member beyond its record. */
 export interface Observations {
   readonly warning?: string | undefined;
   /** The last reply that has counted as a failure, while the member's URL has a fault. */
   readonly fault?: UrlReply | undefined;
-  readonly isHeld?: boolean | undefined;
+  /** Whether that fault may only mean that the agents cannot reach a URL that has never worked from here. */
+  readonly mayBeOutOfReach?: boolean | undefined;
   readonly reachesNothing?: boolean;
 }
 
@@ -50,7 +52,7 @@ export function contactCause({ orphaned, lastError }: SourceMember): Condition {
  * check fails after a short crash too, and one pod's server may be starting while the ingress is at fault. So until
  * then, this says what was observed, and by whom.
  */
-export function serviceCause(member: SourceMember, { warning, fault }: Observations): Condition {
+export function serviceCause(member: SourceMember, { warning, fault, mayBeOutOfReach }: Observations): Condition {
   const { decoded, lastCheckFailure, othersMayDiffer } = member;
   const { serviceUrl = '', service } = decoded;
   if (!URL.canParse(serviceUrl)) return { kind: 'failure', cause: 'its service URL was invalid' };
@@ -59,7 +61,7 @@ export function serviceCause(member: SourceMember, { warning, fault }: Observati
   const signs = [
     warning && checkText(warning),
     decoded.failsOnlyPublicCheck && PUBLIC_CHECK_FAILED,
-    service !== undefined && fault && replyText(fault),
+    service !== undefined && fault && `${replyText(fault)}${mayBeOutOfReach === true ? NEVER_WORKED : ''}`,
     lastCheckFailure && `${checkText(lastCheckFailure)}${othersMayDiffer === true ? ' in one pod' : ''}`,
     decoded.failsOnlyByTimeout && 'its health check timed out',
   ];

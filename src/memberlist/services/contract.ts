@@ -1,5 +1,6 @@
 /** What goes into a step of the reader, and what comes out. All times are monotonic. */
 import type { NodeId } from '../../base/brands.ts';
+import type { UrlHint } from '../../base/metadata.ts';
 import type { NodeStatus } from '../../gossip/contract/view.ts';
 import type { UrlReply } from '../../platform/net/url-probe.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
@@ -57,4 +58,6 @@ export type Effect =
   | { readonly kind: 'wake'; readonly at: number }
   /** Passes on news of a member, because a broadcast reaches only one pod of this cluster. */
   | { readonly kind: 'tellSiblings'; readonly id: NodeId }
+  /** Puts a hint into this member's record. */
+  | { readonly kind: 'hint'; readonly hint: UrlHint }
   | { readonly kind: 'changed'; readonly id: NodeId };

@@ -4,6 +4,7 @@ import { hasCheckedService, isListedAsWorking, lastResortUrl } from '../verdict/
 import type { SourceMember } from '../verdict/source-member.ts';
 import { contactCause, lostCause, type Observations, serviceCause, UNCONFIRMED } from './causes.ts';
 import { isKept } from './contact.ts';
+import { type Course, holdAfter, released } from './hold.ts';
 import { blameAfter, isUnjudged } from './losses.ts';
 import type { Evidence, Place, Row } from './row.ts';
 import type { Prober } from './urls/prober.ts';
@@ -13,7 +14,7 @@ import type { Viewpoint } from './viewpoint.ts';
 export function placeOf(member: SourceMember, seen: Observations = {}): { place: Place; outage?: Condition } {
   const { state, left, unconfirmed, isLocal, lastKnown, decoded } = member;
   const maintenance = decoded.serviceMaintenance;
-  if (isListedAsWorking(member)) return { place: seen.isHeld === true ? 'heldBack' : 'preferred' };
+  if (isListedAsWorking(member)) return { place: 'preferred' };
   if (!hasCheckedService(member) && state !== 'DEAD') return { place: 'out' };
   if (maintenance !== undefined) return { place: 'out', outage: { kind: 'maintenance', cause: maintenance } };
   if (left) return { place: 'out', outage: { kind: 'stopped', cause: 'its agent was shut down' } };
@@ -70,18 +71,57 @@ export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, 
   const row = { ...before, hasStarted, blame: blameAfter(evidence, viewpoint) };
   const responds = target?.responds;
   const ofList = isListed && (isLastKnown ? { lastKnown: { responds } } : responds === false && { failsUrlTest: true });
-  const health = prober.of(member.decoded.serviceUrl)?.health;
+  const url = prober.of(member.decoded.serviceUrl);
   const { reachesNothing } = viewpoint;
-  const seen = { warning: row.warning, fault: health?.fault?.reply, isHeld: health?.isHeld(now), reachesNothing };
-  const { place, outage } = placeOf({ ...member, ...ofList }, seen);
+  const seen = {
+    warning: row.warning,
+    fault: url?.health.fault?.reply,
+    mayBeOutOfReach: url?.mayBeOutOfReach,
+    reachesNothing,
+  };
+  const { place: earned, outage } = placeOf({ ...member, ...ofList }, seen);
   const condition = atEdges(conditionOf(outage, { ...evidence, row }, viewpoint), { ...evidence, row });
   const cause = causeAfter(row.cause, condition);
+  const isUntested = target?.health.isUntested === true;
+  const works = earned === 'preferred' && !isUntested;
+  const hold = holdAfter(row.hold, works ? 'works' : courseOf(condition, evidence), now);
+  const heldBack = works && hold.state === 'held';
+  const place = earned === 'preferred' && (isUntested || heldBack) ? 'heldBack' : earned;
   const marks = {
     ...ofList,
+    ...(heldBack && { heldBack }),
+    ...(looksMistaken(evidence, prober) && { neverWorked: true }),
     ...(isUnjudged(evidence, row.blame) && { isUnjudged: true }),
-    ...(condition?.kind === 'failure' && target?.health.isUntested !== true && { cause }),
+    ...(condition?.kind === 'failure' && !isUntested && { cause }),
   };
-  return { ...row, place, condition, cause, marks: Object.keys(marks).length > 0 ? marks : undefined };
+  return { ...row, place, hold, condition, cause, marks: unlessEmpty(marks) };
+}
+
+/** Returns a row without its hold, for the time in which no other server works. */
+export function withoutHold(row: Row): Row {
+  const { heldBack, ...marks } = row.marks ?? {};
+  return heldBack === true ? { ...row, place: 'preferred', hold: released(row.hold), marks: unlessEmpty(marks) } : row;
+}
+
+function unlessEmpty(marks: NonNullable<Row['marks']>): Row['marks'] {
+  return Object.keys(marks).length > 0 ? marks : undefined;
+}
+
+/** Says why an entry is behind the working ones, or out. */
+function courseOf(condition: Condition | undefined, { member, target, doubt }: Evidence): Course {
+  if (member.decoded.serviceMaintenance !== undefined) return 'maintenance';
+  if (member.left) return 'stops';
+  // The ingress of a server that starts for the first time may lag.
+  if (target?.hasNeverWorked === true && doubt === 'none') return 'unclear';
+  return condition?.kind === 'failure' || target?.responds === false ? 'fails' : 'unclear';
+}
+
+/**
+ * Whether a listed URL has never worked although this agent's requests do get out. A silence at the own URL is no sign
+ * of that, because many networks have no way back to their ingress.
+ */
+function looksMistaken({ member, target }: Evidence, prober: Prober): boolean {
+  return target?.keepsMissing === true && prober.hasAnyWorked && !(member.isLocal && target.reach.isSilent);
 }
 
 function causeAfter(before: string | undefined, condition: Condition | undefined): string | undefined {

@@ -4,6 +4,7 @@ import type { Condition } from '../outages/timeline.ts';
 import { lastUsableUrl, usableUrl } from '../verdict/service.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
 import { type Contact, isKept, isUnreachable } from './contact.ts';
+import { type Hold, STARTING } from './hold.ts';
 import { type Presence, withPresence } from './presence.ts';
 import type { Doubt } from './urls/findings.ts';
 import type { Prober } from './urls/prober.ts';
@@ -20,6 +21,8 @@ export type Place = (typeof PLACES)[number];
  */
 export type Blame = 'member' | 'uplink' | 'unproven';
 
+type Mark = 'lastKnown' | 'failsUrlTest' | 'heldBack' | 'neverWorked' | 'isUnjudged' | 'cause';
+
 export interface Row {
   readonly record: SourceMember;
   /** The message with which a single agent doubts its `READY`, or did until its latest record withdrew both. */
@@ -27,6 +30,7 @@ export interface Row {
   readonly presence: Presence;
   readonly contact: Contact;
   readonly blame: Blame;
+  readonly hold: Hold;
   /** Whether the service has ever worked or failed. A first start is no outage. */
   readonly hasStarted?: boolean | undefined;
   /** The member as the prober knows it. */
@@ -37,19 +41,19 @@ export interface Row {
   /** The latest observed cause of a failure that is not known to have ended. */
   readonly cause?: string | undefined;
   /** What all views add to the record, if anything. The member's category follows from it. */
-  readonly marks?: Pick<SourceMember, 'lastKnown' | 'failsUrlTest' | 'isUnjudged' | 'cause'> | undefined;
+  readonly marks?: Pick<SourceMember, Mark> | undefined;
 }
 
 export function withRecord(before: Row | undefined, record: SourceMember): Row {
   const presence = { state: record.isLocal ? 'starting' : 'present' } as const;
   const { decoded } = record.decoded.service === undefined && before !== undefined ? before.record : record;
   const warning = hasServiceDoubt(decoded) ? decoded.service?.message : undefined;
-  return { presence, contact: 'inTouch', blame: 'member', place: 'out', ...before, record, warning };
+  return { presence, contact: 'inTouch', blame: 'member', hold: STARTING, place: 'out', ...before, record, warning };
 }
 
 /** Whether only a new record, a reply or a change of the viewpoint can change a row. */
-export function isAtRest({ presence, contact, blame, place }: Row): boolean {
-  return contact === 'inTouch' && blame === 'member' && presence.state !== 'answered' && place !== 'heldBack';
+export function isAtRest({ presence, contact, blame, hold }: Row): boolean {
+  return contact === 'inTouch' && blame === 'member' && presence.state !== 'answered' && hold.state !== 'held';
 }
 
 /** Returns a member as readers get it. */
@@ -87,8 +91,9 @@ export function evidenceOf(row: Row, viewpoint: Viewpoint, prober: Prober): Evid
 /** Describes a member for the prober, if it has a valid URL. */
 export function ownerOf({ member, isListed, doubt }: Evidence): UrlOwner | undefined {
   const { id, isLocal, left, decoded } = member;
-  const { serviceUrl: url = '', passesPublicCheck = false } = decoded;
+  const { serviceUrl: url = '', passesPublicCheck = false, urlHint: hint } = decoded;
   if (!URL.canParse(url)) return undefined;
-  const isOutOnPurpose = left || decoded.serviceMaintenance !== undefined;
-  return { id, url, isLocal, isListed, isOutOnPurpose, doubt: isListed ? doubt : 'question', passesPublicCheck };
+  const isInMaintenance = decoded.serviceMaintenance !== undefined;
+  const standing = { isListed, isOutOnPurpose: left || isInMaintenance, isInMaintenance };
+  return { id, url, isLocal, ...standing, doubt: isListed ? doubt : 'question', passesPublicCheck, hint };
 }

@@ -5,7 +5,8 @@
 import type { NodeId, Now } from '../../base/brands.ts';
 import { contactAfter } from './contact.ts';
 import type { Effect, Input, ReaderConfig } from './contract.ts';
-import { judge } from './judge.ts';
+import { heldUntil } from './hold.ts';
+import { judge, withoutHold } from './judge.ts';
 import { withLosses } from './losses.ts';
 import { presenceAfter, trustedAt, withPresence } from './presence.ts';
 import { evidenceOf, isAtRest, ownerOf, type Row, withRecord } from './row.ts';
@@ -94,21 +95,30 @@ function review(state: ReaderState, news: Set<NodeId>, concernsAll: boolean, was
   const ids = [...new Set([...before.keys(), ...news])];
   const all = ids.flatMap((id) => rows.get(id) ?? []).map((row) => evidenceOf(row, state.viewpoint, prober));
   state.viewpoint = withLosses(state.viewpoint, all);
+  const judged = all.map((evidence) => withAbsence(judge(evidence, state.viewpoint, prober, now), state, now));
+  for (const row of judged) rows.set(row.record.id, row);
+  // After a fault that all sites share, holds that end one after the other would move the clients again.
+  const isAnyPreferred = rows.values().some(({ place }) => place === 'preferred');
   state.reviewAt = Number.POSITIVE_INFINITY;
-  for (const evidence of all) {
-    const row = judge(evidence, state.viewpoint, prober, now);
+  for (const row of isAnyPreferred ? judged : judged.map(withoutHold)) {
     const { id } = row.record;
     rows.set(id, row);
     if (lookOf(row) !== lookOf(before.get(id) ?? row)) news.add(id);
     const deadlines = [
       row.contact === 'lost' ? state.viewpoint.settledAt : 0,
       row.presence.state === 'answered' ? trustedAt(row.presence.backAt, config.cycleMs) : 0,
-      evidence.target?.health.heldUntil ?? 0,
+      heldUntil(row.hold),
     ];
     state.reviewAt = Math.min(state.reviewAt, ...deadlines.filter((at) => at > now));
   }
   for (const id of news) effects.push({ kind: 'changed', id });
   return { rows: new Map(ids.map((id) => [id, rows.get(id)])), effects };
+}
+
+/** An absence depends on how many members are lost, which is known only after all rows have advanced. */
+function withAbsence(row: Row, { viewpoint, config }: ReaderState, now: number): Row {
+  if (row.presence.state !== 'absent') return row;
+  return { ...row, presence: presenceAfter(row.presence, row.record, viewpoint, config.cycleMs, now) };
 }
 
 function advanced(before: Row, { rows, past, prober, viewpoint, config }: ReaderState, now: number): Row {

@@ -1,11 +1,12 @@
 import { millis, type NodeId, nodeId, unixMillis } from '../../../src/base/brands.ts';
-import type { NodeMetadata } from '../../../src/base/metadata.ts';
+import type { NodeMetadata, UrlHint } from '../../../src/base/metadata.ts';
 import type { NodeStatus } from '../../../src/gossip/contract/view.ts';
 import type { OutageEntry } from '../../../src/memberlist/events/journal.ts';
 import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
 import { OutageRecorder } from '../../../src/memberlist/outages/outage-recorder.ts';
 import { OutageHistory } from '../../../src/memberlist/outages/outages.ts';
 import type { MemberSource } from '../../../src/memberlist/port/port.ts';
+import { keyOf } from '../../../src/memberlist/services/urls/watch-memory.ts';
 import type { ServiceQuery } from '../../../src/memberlist/services/usable-services.ts';
 import type { MemberFacts } from '../../../src/memberlist/verdict/member-facts.ts';
 import type { LocalFindings, SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
@@ -28,7 +29,7 @@ export const STATES = {
 } as const;
 
 /** The fields in which a record differs from that of a working site. A `service` of undefined withdraws `READY`. */
-type Changes = Partial<Omit<NodeMetadata, 'service'>> & { readonly service?: NodeMetadata['service'] | undefined };
+type Changes = { readonly [Key in keyof NodeMetadata]?: NodeMetadata[Key] | undefined };
 
 /** What a URL does: it returns a status, perhaps with more details, or fails without one. */
 export type Behaviour =
@@ -78,6 +79,8 @@ export class Rig {
   readonly findings = new Map<NodeId, LocalFindings>();
   /** What a listener has got last of each member. */
   readonly heard = new Map<string, MemberFacts | undefined>();
+  /** The hints that the pod has put into the record of its site. */
+  readonly hints: UrlHint[] = [];
   readonly waitingTurns: (() => void)[] = [];
   /** The query that the reader polls while the test calls {@link run}. */
   query: ServiceQuery;
@@ -112,6 +115,10 @@ export class Rig {
         outages: new OutageRecorder(this.history, (entry) => this.reports.push(entry)),
         requester: { probe: (...request) => this.#probe(...request), after: (ms, run) => this.#after(ms, run) },
         reliesOnCalls: () => this.reliesOnCalls,
+        publishHint: (urlHint) => {
+          this.hints.push(urlHint);
+          this.change('own', { urlHint });
+        },
         ...(delaysListeners === true && { inTurn: (notify) => this.waitingTurns.push(notify) }),
       },
     );
@@ -138,6 +145,12 @@ export class Rig {
   change(name: string, changes: Changes, state?: keyof typeof STATES): void {
     const before = this.#records.get(name);
     this.publish(name, { ...before?.changes, ...changes }, state ?? before?.state);
+  }
+
+  /** Lets a site say that its present URL fails, or works again. */
+  hint(name: string, works: boolean): void {
+    const url = keyOf(this.members.get(name)?.decoded.serviceUrl ?? '');
+    this.change(name, { urlHint: { id: this.wall, url, works } });
   }
 
   remove(name: string): void {
@@ -200,6 +213,11 @@ export class Rig {
     return this.list.services(query).services.map(({ id, responds }) => (responds === false ? `${id}!` : id));
   }
 
+  /** What the JSON of the memberlist says of a site's service. This is no read of a list. */
+  serviceOf(name: string) {
+    return this.list.port.members().find(({ id }) => id === name)?.service;
+  }
+
   /** The sites whose category is not `HEALTHY`, as the page and the metrics have them. This is no read of a list. */
   get unhealthy(): readonly string[] {
     return this.list.port.members().flatMap(({ id, verdict }) => (verdict.category === 'HEALTHY' ? [] : id));
@@ -225,7 +243,7 @@ export class Rig {
       labels: { name },
       ...changes,
     };
-    const decoded = { ...others, ...(service && { service }) };
+    const decoded = { ...others, ...(service && { service }) } as NodeMetadata;
     this.#revision += 1;
     this.members.set(
       name,

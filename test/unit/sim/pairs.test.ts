@@ -84,8 +84,23 @@ describe('pairs of events', () => {
     '2x2s:root404@eu/inside/root404@all',
     '3x2:signedMaint@eu/inside/lost@eu',
     '2x2:signedMaint@eu/inside/rollout@all',
+    '2x2:typo@eu/inside/lostRedirect@eu',
+    '2x2s:badGateway@eu/inside/ingress@eu',
+    '3x1us:badGateway@eu/inside/refused@eu',
   ])('%s keeps all rules without a warm-up, or with a rare event', (name) => {
     expect(brokenRules(name)).toEqual([]);
+  });
+
+  it.each(['2x2:flap20@eu', '3x1:flap20@eu'])('%s moves the clients only until the second failure', (name) => {
+    for (const { lists } of play(name, SEED).pods) {
+      const leaders = lists.filter(({ at }) => at >= 0).map(({ value }) => value?.[0]);
+      expect(leaders.filter((id, index) => id === 'eu' && leaders[index - 1] !== 'eu').length).toBeLessThanOrEqual(3);
+    }
+  });
+
+  it("a pod that loses the way to its own ingress changes no other site's list", () => {
+    const others = play('3x2:noWayBack@eu', SEED).pods.filter(({ site }) => site !== 'eu');
+    expect(others.flatMap(({ lists }) => lists.filter(({ at }) => at >= 0))).toEqual([]);
   });
 
   it('a 404 that two sites begin to return needs no excuse beside a third that has always returned it', () => {
@@ -147,8 +162,19 @@ describe('pairs of events', () => {
       plant: () =>
         both(
           replaced(UrlHealth.prototype, 'fail', () => () => undefined),
-          replaced(UrlHealth.prototype, 'isHeld', () => () => false),
+          replaced(UrlHealth.prototype, 'awaitTest', () => () => undefined),
         ),
+    },
+    {
+      fault: 'a firm fault is no baseline',
+      name: '3x1us:badGateway@eu/inside/refused@eu',
+      rule: 'present cause',
+      plant: () => {
+        const spy = vi.spyOn(Target.prototype, 'isExpected', 'get').mockImplementation(function (this: Target) {
+          return this.baseline.usual !== undefined;
+        });
+        return () => spy.mockRestore();
+      },
     },
     {
       fault: 'a silence needs no witness',

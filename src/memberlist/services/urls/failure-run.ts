@@ -7,6 +7,8 @@ import type { Reach } from './reach.ts';
  */
 const RUN_AT_REST = { status: { failures: 16, gapMs: 125 }, silence: { failures: 8, gapMs: 250 } };
 const FAILURES_IN_DOUBT = 2;
+/** After a hint, a pod of the member has already seen a long run. Hundreds of agents must not repeat that together. */
+const FAILURES_IN_SHORT_RUN = 3;
 
 export interface Failure {
   readonly startedAt: number;
@@ -19,6 +21,7 @@ export interface Failure {
 /** The latest failed requests to one URL, without any other result in between. */
 export class FailureRun {
   #failures: readonly Failure[] = [];
+  #isShort = false;
 
   get last(): Failure | undefined {
     return this.#failures.at(-1);
@@ -42,7 +45,13 @@ export class FailureRun {
 
   /** What it takes to make a fault at rest of this run. Before its first failure, an overdue request is a silence. */
   get atRest(): typeof RUN_AT_REST.status {
-    return this.last?.isSilent === false ? RUN_AT_REST.status : RUN_AT_REST.silence;
+    const run = this.last?.isSilent === false ? RUN_AT_REST.status : RUN_AT_REST.silence;
+    return this.#isShort ? { ...run, failures: FAILURES_IN_SHORT_RUN } : run;
+  }
+
+  /** Lets a few failures make a fault, until the next success. */
+  shorten(): void {
+    this.#isShort = true;
   }
 
   add(failure: Failure): void {
@@ -51,6 +60,7 @@ export class FailureRun {
 
   clear(): void {
     this.#failures = [];
+    this.#isShort = false;
   }
 
   /** How many count at rest. Silences do only if a witness has responded since they began. */

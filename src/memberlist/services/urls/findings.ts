@@ -61,6 +61,9 @@ const MEANINGS: Readonly<Record<Finding, Meaning | ((situation: Situation) => Me
   noConnection: 'broken',
 };
 
+/** haproxy and OpenShift's router return this status for a path without a route, such as the root of a working site. */
+export const NO_ROUTE = 503;
+
 const SILENCES: readonly Finding[] = ['timeout', 'noConnection'];
 
 /**

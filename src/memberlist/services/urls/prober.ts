@@ -1,9 +1,12 @@
 import type { NodeId, Now } from '../../../base/brands.ts';
+import type { UrlHint } from '../../../base/metadata.ts';
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
+import { Fingerprint } from '../../../store/fingerprint.ts';
 import type { Effect, Probe } from '../contract.ts';
 import { Budget } from './budget.ts';
 import { isFromSite } from './findings.ts';
 import { neighboursOf } from './neighbours.ts';
+import { OwnHints } from './own-hints.ts';
 import { restPauseMs, type Turn, timeoutMsOf, turnsOf } from './pace.ts';
 import { Round } from './round.ts';
 import { Target, type UrlOwner } from './target.ts';
@@ -21,7 +24,12 @@ const MAX_OPEN = 8;
  */
 export class Prober {
   readonly memory = new WatchMemory();
+  /** Whether any URL has worked from here, so that this agent's requests do get out. */
+  hasAnyWorked = false;
   readonly #budget = new Budget();
+  readonly #ownHints = new OwnHints();
+  /** This agent's place among all that react to the same news, from 0 to 1. */
+  readonly #rank: number;
   readonly #round: Round;
   readonly #targets = new Map<string, Target>();
   /** The first entries of the latest lists, the most important first, without those that have failed. */
@@ -29,9 +37,12 @@ export class Prober {
   #wakeAt = Number.POSITIVE_INFINITY;
   /** Whether a probe may be due before the timer. */
   #hasNews = false;
+  /** The hint that the next {@link run} publishes. */
+  #hint: UrlHint | undefined;
 
   constructor(ownId: string) {
     this.#round = new Round(ownId);
+    this.#rank = Fingerprint.of(ownId, 0, 0, '', Fingerprint.NONE).low / 2 ** 32;
   }
 
   of(url: string | undefined): Target | undefined {
@@ -48,10 +59,11 @@ export class Prober {
     if (JSON.stringify(before) === JSON.stringify(owner)) return [];
     const { monotonic } = now;
     this.#hasNews = true;
+    const previous = this.of(before?.url);
     const left = before?.url === owner?.url ? [] : this.#release(before, monotonic);
     if (owner === undefined) return left;
-    const target = this.of(owner.url) ?? this.#add(owner, monotonic);
-    const ids = target.noticing(monotonic, () => target.noteOwner(owner, mayReturn, monotonic));
+    const target = this.of(owner.url) ?? this.#add(owner, previous, monotonic);
+    const ids = this.#noticing(target, () => target.noteOwner(owner, mayReturn, monotonic));
     if (before?.isListed === true && !target.owner.isListed) this.#unwatch(target);
     if (owner.isOutOnPurpose) this.#remember(target, now);
     return [...left, ...ids];
@@ -62,9 +74,14 @@ export class Prober {
     return this.#release(owner, now);
   }
 
-  /** Whether another member with a known URL has left the list or returned, or its question has begun or ended. */
+  /**
+   * Whether another member has given a hint, or one with a known URL has left the list or returned, or its question has
+   * begun or ended.
+   */
   isNews(before: UrlOwner | undefined, owner: UrlOwner | undefined): boolean {
-    if (owner === undefined || owner.isLocal || this.of(owner.url)?.isKnown !== true) return false;
+    if (owner === undefined || owner.isLocal) return false;
+    if (before !== undefined && owner.hint !== undefined && owner.hint.id !== before.hint?.id) return true;
+    if (this.of(owner.url)?.isKnown !== true) return false;
     return before?.isListed !== owner.isListed || (before.doubt === 'question') !== (owner.doubt === 'question');
   }
 
@@ -74,7 +91,7 @@ export class Prober {
       const known = newer.get(target.key);
       if (known === undefined) return [];
       this.#hasNews = true;
-      const ids = target.noticing(now.monotonic, () => target.adopt(known, now.monotonic));
+      const ids = this.#noticing(target, () => target.adopt(known, now.monotonic));
       // The stored entry may only seem later, because its writer's clock was ahead.
       if (known.fault === undefined && target.responds === false) this.#remember(target, now);
       return ids;
@@ -115,7 +132,8 @@ export class Prober {
       listed.filter(([, target]) => isOwed(target)),
       now,
     );
-    const effects: Effect[] = [];
+    const effects: Effect[] = this.#hint === undefined ? [] : [{ kind: 'hint', hint: this.#hint }];
+    this.#hint = undefined;
     const open = new Set(this.#targets.values().filter((target) => target.open.size > 0));
     const first = (target: Target): number => Number(this.#isFirstServed(target));
     const waiting = this.#inOrder.filter((target) => this.#turnsOf(target, listed.length).length > 0);
@@ -139,14 +157,23 @@ export class Prober {
     if (target?.end(probe, reply, now) !== true) return { ids: [], showsUplink: false };
     const pauseMs = restPauseMs(this.listed.length);
     const hadFault = target.responds === false;
-    const ids = target.noticing(now, () => {
+    const ids = this.#noticing(target, () => {
       target.reach.note(reply.outcome, probe.startedAt, now, 2 * pauseMs);
       const since = Math.max(Math.min(target.run.startedAt, probe.startedAt), now - pauseMs);
       target.take(probe, reply, neighboursOf(target, reply, this.#inOrder, since), uplinkAt, now);
     });
     this.#remember(target, time);
     if (target.responds === false && !hadFault) this.#budget.noteOutage(target.owner.id, true, now);
+    if (target.owner.isLocal) this.#hint = this.#ownHints.after(target, time);
     return { ids, showsUplink: !target.owner.isLocal && isFromSite(target.findingOf(reply), target.isHttps) };
+  }
+
+  /** Like {@link Target.noticing}. The first URL that works also concerns those that never have. */
+  #noticing(target: Target, change: () => void): readonly NodeId[] {
+    const ids = target.noticing(change);
+    if (this.hasAnyWorked || target.baseline.usual === undefined) return ids;
+    this.hasAnyWorked = true;
+    return [...ids, ...this.listed.flatMap(([id, { keepsMissing }]) => (keepsMissing ? id : []))];
   }
 
   /** All URLs, the watched ones first. */
@@ -167,7 +194,8 @@ export class Prober {
   /** The turns of a URL, as late as the budget demands. */
   #turnsOf(target: Target, members: number): readonly Turn[] {
     const { id, isLocal } = target.owner;
-    return turnsOf(target, this.#isWatched(target), isLocal ? 1 : members).map(({ at, costMs, completes }) => ({
+    const turns = turnsOf(target, this.#isWatched(target), isLocal ? 1 : members, this.#rank);
+    return turns.map(({ at, costMs, completes }) => ({
       at: completes ? at : Math.max(at, this.#budget.affordableAt(id, costMs, this.#isFirstServed(target))),
       costMs,
     }));
@@ -185,10 +213,11 @@ export class Prober {
     return target.start(timeoutMsOf(target), isDecisive, now);
   }
 
-  #add(owner: UrlOwner, now: number): Target {
+  #add(owner: UrlOwner, previous: Target | undefined, now: number): Target {
     const target = new Target(owner);
     const known = this.memory.get(target.key);
     if (known !== undefined) target.adopt(known, now);
+    if (previous !== undefined) target.replace(previous, now);
     this.#targets.set(owner.url, target);
     return target;
   }

@@ -1,6 +1,5 @@
-import { sha256 } from '@noble/hashes/sha2.js';
-import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { NodeId } from '../../../base/brands.ts';
+import type { UrlHint } from '../../../base/metadata.ts';
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
 import type { Probe } from '../contract.ts';
 import { Baseline } from './baseline.ts';
@@ -16,10 +15,11 @@ import {
   isOutOfContact,
   isSilence,
   meaningOf,
+  NO_ROUTE,
 } from './findings.ts';
 import { Reach } from './reach.ts';
-import { type Notice, UrlHealth } from './url-health.ts';
-import type { KnownUrl } from './watch-memory.ts';
+import { UrlHealth } from './url-health.ts';
+import { type KnownUrl, keyOf } from './watch-memory.ts';
 
 /** How long a probe at rest may take. The timeout of a shorter one counts only during its doubt. */
 export const TIMEOUT_MS = 5_000;
@@ -32,6 +32,10 @@ const OVER_LIMIT = 503;
  * enough, because the uplink may have returned while that probe was already lost.
  */
 const PROVING_FAILURES = 2;
+/** How many requests must miss a URL that has never worked before that is worth a warning. One may have been lost. */
+const MISSES = 2;
+/** How many hints are remembered. If two pods publish together, an earlier hint can show again for a moment. */
+const KNOWN_HINTS = 4;
 
 /** A member that publishes a URL. */
 export interface UrlOwner {
@@ -42,8 +46,10 @@ export interface UrlOwner {
   readonly isListed: boolean;
   /** Whether the member is in maintenance or has stopped. An earlier fault says nothing about the time after that. */
   readonly isOutOnPurpose: boolean;
+  readonly isInMaintenance: boolean;
   readonly doubt: Doubt;
   readonly passesPublicCheck: boolean;
+  readonly hint?: UrlHint | undefined;
 }
 
 /** What the other URLs say about a failure of this one. */
@@ -62,7 +68,6 @@ export interface Neighbours {
 /** Decides from the replies of one URL whether it has a fault. */
 export class Target {
   readonly url: string;
-  /** Names the URL in the stored history, where a long one would take too much room. */
   readonly key: string;
   readonly isHttps: boolean;
   readonly baseline = new Baseline();
@@ -87,6 +92,16 @@ export class Target {
   missingFailures = 0;
   /** Whether the last probe of the present doubt got an error status that proves that this agent's uplink works. */
   hasReturnedError = false;
+  /** When a hint came, or the URL replaced another, if no probe has started since. */
+  alertedAt: number | undefined;
+  /** Whether the last reply was a success. */
+  hasJustWorked = false;
+  /** Whether the URL has replaced one that has worked from here. Otherwise a typing error would go on leading. */
+  #isSuccessor = false;
+  /** How many probes in a row have not succeeded although the member vouched for its server. */
+  #misses = 0;
+  /** The ids of the latest hints. */
+  #hintIds: readonly number[] = [];
   /** Whether a probe has succeeded during the present doubt. */
   #hasResponded = false;
   /** Whether the next probe gets a unique query, because a cache has responded. */
@@ -97,7 +112,7 @@ export class Target {
 
   constructor(owner: UrlOwner) {
     this.url = owner.url;
-    this.key = sha256(utf8ToBytes(owner.url)).toBase64({ alphabet: 'base64url' }).slice(0, 22);
+    this.key = keyOf(owner.url);
     this.isHttps = new URL(owner.url).protocol === 'https:';
     this.owner = owner;
   }
@@ -119,11 +134,60 @@ export class Target {
 
   /** Whether it is known how the URL responds, or that it has a fault. */
   get isKnown(): boolean {
-    return this.baseline.usual !== undefined || this.health.fault !== undefined;
+    return this.isExpected || this.health.fault !== undefined;
+  }
+
+  /** Whether its failures count. At any other URL they may come from a firewall, a private name or a bare root. */
+  get isExpected(): boolean {
+    return this.baseline.usual !== undefined || this.health.fault?.isFirm === true || this.#isSuccessor;
+  }
+
+  /** Whether the URL has got a request, and has worked for no pod of this cluster. */
+  get hasNeverWorked(): boolean {
+    return this.last !== undefined && this.baseline.usual === undefined;
+  }
+
+  /** Whether it keeps its place only because it has never worked. */
+  get keepsMissing(): boolean {
+    return !this.isKnown && this.#misses >= MISSES;
+  }
+
+  get needsSecondChance(): boolean {
+    return !this.isKnown && this.#misses > 0 && this.#misses < MISSES;
+  }
+
+  /** Whether its fault would not count at another URL that has never worked, so that a maintenance ends it for good. */
+  get mayBeOutOfReach(): boolean {
+    const { isFirm = false, reply } = this.health.fault ?? {};
+    return isFirm && this.baseline.usual === undefined && (isSilence(reply?.outcome) || reply?.status === NO_ROUTE);
+  }
+
+  /** Whether the member's latest hint says that the URL fails. */
+  get isSaidToFail(): boolean {
+    const { hint } = this.owner;
+    return hint?.url === this.key && !hint.works;
+  }
+
+  /**
+   * Whether no old firewall explains a silence. Some networks do not lead from every node back to their own ingress, so
+   * another pod's success says nothing there.
+   */
+  get #isReached(): boolean {
+    return this.reach.isReached || this.#isSuccessor || (this.isExpected && !this.owner.isLocal);
+  }
+
+  /** Notes that the member has had another URL until now. */
+  replace(previous: Target, now: number): void {
+    if (previous.health.fault !== undefined) this.health.awaitTest();
+    const hasWorked = previous.baseline.usual !== undefined && previous.#isReached;
+    if (this.baseline.usual !== undefined || !(hasWorked || previous.#isSuccessor)) return;
+    this.#isSuccessor = true;
+    this.run.shorten();
+    this.alertedAt = now;
   }
 
   /** Makes a change, and returns the URL's members if anything has changed that their rows depend on. */
-  noticing(now: number, change: () => void): readonly NodeId[] {
+  noticing(change: () => void): readonly NodeId[] {
     const { health } = this;
     const verdict = (): string =>
       JSON.stringify([
@@ -132,7 +196,10 @@ export class Target {
         this.failsWithoutProof,
         health.fault?.reply,
         health.isUntested,
-        health.isHeld(now),
+        this.hasNeverWorked,
+        this.mayBeOutOfReach,
+        this.keepsMissing && this.reach.isSilent,
+        this.keepsMissing,
       ]);
     const before = verdict();
     change();
@@ -164,8 +231,10 @@ export class Target {
   /** Takes over what another pod has stored. A fault or recovery holds unless the last reply contradicts it. */
   adopt({ usual, fault, changedAt }: KnownUrl, now: number): void {
     this.baseline.adopt(usual);
-    if (fault !== undefined && !this.#contradictsFault && !this.owner.isOutOnPurpose)
-      this.health.fail(fault, 'reported', now);
+    // A stored fault has its first reply, which this pod's own has outdated.
+    const { reply = fault?.reply, isFirm = false } = this.health.fault ?? {};
+    if (fault !== undefined && reply !== undefined && !isFirm && !this.#contradictsFault && !this.owner.isOutOnPurpose)
+      this.health.fail({ ...fault, reply }, now);
     // A pod whose probes say nothing would otherwise keep an adopted fault for ever.
     if (fault === undefined && !this.run.isFailing && changedAt > 0) this.health.endFault();
   }
@@ -183,6 +252,7 @@ export class Target {
       avoidsCache: this.#avoidsCache,
     };
     this.hurry = undefined;
+    this.alertedAt = undefined;
     this.lastProbe = probe;
     this.open.add(probe);
     return probe;
@@ -209,7 +279,9 @@ export class Target {
     const finding = this.findingOf(reply);
     const hasFault = health.fault !== undefined;
     const works = this.#works(finding, hasFault);
-    if (isVouchedFor && !failsAtRest(finding)) baseline.learn(reply, now);
+    // A first reply that comes with the hint of a fault may be that fault.
+    const mayLearn = isVouchedFor && (baseline.usual !== undefined || !this.isSaidToFail);
+    if (mayLearn && !failsAtRest(finding)) baseline.learn(reply, now);
     else baseline.doubt(reply, owner.isListed);
     if (works && !hasFault && owner.isListed) baseline.worked(reply);
     // A server may dislike the unique query, so a probe without it has to confirm a new 404 or 500.
@@ -217,7 +289,9 @@ export class Target {
     this.#avoidsCache = reply.standIn === 'cache' || (this.#avoidsCache && !mayDislikeQuery);
     this.missingFailures = 0;
     const mayBeLimited = probe.isHasty && (reply.status === OVER_LIMIT || !failsAtRest(finding));
-    if (works) this.#succeed(probe, reply, now);
+    this.hasJustWorked = works;
+    this.#misses = works ? 0 : this.#misses + Number(isVouchedFor && finding !== 'rateLimit');
+    if (works) this.#succeed(probe, reply);
     else if (!owner.isOutOnPurpose && !mayBeLimited) this.#weigh(probe, reply, finding, neighbours, now);
     this.hasReturnedError = probe.doubt !== 'none' && isErrorOfSite(finding, this.isHttps);
     this.#noteProof(finding, uplinkAt, now);
@@ -226,13 +300,37 @@ export class Target {
   /** What a reply has found. A status that the other sites have begun to return too is a response. */
   findingOf(reply: UrlReply): Finding {
     if (this.last?.isPlain === true && reply.certificate === 'expired') return 'defect';
+    if (this.#confirmsHint(reply)) return reply.outcome;
     return this.last?.isShared === true ? 'response' : findingOf(reply, this.baseline.usual);
   }
 
+  /**
+   * Whether a reply is a failure of a URL without a baseline, because its member has seen it work and then fail. The
+   * member's own pods take a 500 for the usual response, or nobody could say that such a root works again.
+   */
+  #confirmsHint({ outcome }: UrlReply): boolean {
+    const isError = outcome === 'gatewayError' || (outcome === 'serverError' && !this.owner.isLocal);
+    return isError && this.isSaidToFail && this.baseline.usual === undefined;
+  }
+
+  /** Has the URL requested once for a new hint, unless this agent has found the same already. */
+  #takeHint(wasSaidToFail: boolean, now: number): void {
+    const { hint } = this.owner;
+    const hasFault = this.health.fault !== undefined;
+    if (wasSaidToFail && !this.isSaidToFail && !this.isExpected) this.health.endFault();
+    if (hint?.url !== this.key || this.#hintIds.includes(hint.id)) return;
+    this.#hintIds = [...this.#hintIds, hint.id].slice(-KNOWN_HINTS);
+    if (hint.works ? !hasFault && !this.hasNeverWorked : hasFault) return;
+    this.alertedAt = now;
+    if (!hint.works) this.run.shorten();
+  }
+
   #chooseOwner(now: number): void {
-    const before = this.owner;
+    const { owner: before, isSaidToFail } = this;
     this.owner = [...this.#owners.values()].toSorted((a, b) => weightOf(b) - weightOf(a))[0] ?? before;
-    const { isOutOnPurpose, isListed, doubt } = this.owner;
+    const { isOutOnPurpose, isInMaintenance, isListed, doubt } = this.owner;
+    this.#takeHint(isSaidToFail, now);
+    if (isInMaintenance) this.#isSuccessor = false;
     if (isOutOnPurpose) this.health.endFault();
     if (weightOf(this.owner) === weightOf(before)) return;
     this.changedAt = now;
@@ -259,9 +357,9 @@ export class Target {
     return meaningOf(finding, { usual: this.baseline.usual, hasFault, doubt: this.owner.doubt }) === 'works';
   }
 
-  #succeed(probe: Probe, { standIn }: UrlReply, now: number): void {
+  #succeed(probe: Probe, { standIn }: UrlReply): void {
     this.run.clear();
-    this.health.succeed(now);
+    this.health.succeed();
     // A cache hit may end a fault, because the site has refilled the cache. It says nothing about a present doubt.
     this.#hasResponded = probe.doubt !== 'none' && this.owner.doubt !== 'none' && standIn !== 'cache';
   }
@@ -269,11 +367,10 @@ export class Target {
   #weigh(probe: Probe, reply: UrlReply, finding: Finding, neighbours: Neighbours, now: number): void {
     const { run, health, owner } = this;
     const { witnesses, isShared, isPlain } = neighbours;
-    const hasBaseline = this.baseline.usual !== undefined;
-    // Some networks do not lead from every node back to their own ingress, so another pod's success says nothing there.
-    const isReached = this.reach.isReached || (hasBaseline && !owner.isLocal);
+    const isReached = this.#isReached;
+    const needsNoHint = this.isExpected || isPlain;
     const isSilent = isSilence(finding);
-    const isKnown = failsAtRest(finding) && (hasBaseline || isPlain) && (isReached || !isSilent);
+    const isKnown = failsAtRest(finding) && (needsNoHint || this.#confirmsHint(reply)) && (isReached || !isSilent);
     const countsAtRest = isKnown && !(finding === 'timeout' && probe.timeoutMs < TIMEOUT_MS);
     // The doubt may have changed during the probe. A failure must count under both.
     const countsInDoubt = [probe.doubt, owner.doubt].every((doubt) => failsInDoubt(finding, doubt, isReached));
@@ -286,15 +383,12 @@ export class Target {
     const isFaultAtRest = isFirm && isShared !== undefined && run.counted(witnesses) >= run.atRest.failures;
     // A URL that has failed, or whose member was out until just now, needs no second failure.
     const goesOn = (health.fault !== undefined || health.isUntested) && (countsInDoubt || isFirm);
-    if (isFaultInDoubt || isFaultAtRest || goesOn) health.fail({ reply, isFirm }, this.#noticeOf(finding), now);
-    else if (!mayCount && !countsInDoubt) health.abstain(!isOutOfContact(owner.doubt) && finding !== 'rateLimit', now);
+    const restsOnHint = this.isSaidToFail && !this.isExpected;
+    const mayEnd = !isOutOfContact(owner.doubt) && finding !== 'rateLimit' && !restsOnHint;
+    if (isFaultInDoubt || isFaultAtRest || goesOn) health.fail({ reply, isFirm: isFirm && needsNoHint }, now);
+    else if (!mayCount && !countsInDoubt) health.abstain(mayEnd, now);
     else health.stumble();
     if (mayCount) this.missingFailures = Math.max(1, run.atRest.failures - run.pending(witnesses));
-  }
-
-  #noticeOf(finding: Finding): Notice {
-    if (!this.owner.isListed || this.health.isUntested) return 'wasOut';
-    return this.owner.doubt === 'question' && finding !== 'timeout' ? 'reported' : 'found';
   }
 
   /** A single failure proves nothing. */

@@ -7,8 +7,6 @@ const RISE = 2;
  * agent calls before its server works.
  */
 const PROBATION_MS = 5_000;
-/** A URL that fails within `afterMs` of a recovery is held back for `forMs` after the next one. */
-const HOLD_DOWN = { afterMs: 60_000, forMs: 30_000 };
 
 export interface Fault {
   /** The last reply that has counted as a failure. */
@@ -17,25 +15,16 @@ export interface Fault {
   readonly isFirm: boolean;
 }
 
-/**
- * How a fault has come to light. If the member has `reported` it at once, it costs users too little to be worth a
- * hold-down. If the member `wasOut` anyway, as while it starts, the URL has not failed them at all.
- */
-export type Notice = 'found' | 'reported' | 'wasOut';
-
 interface Down extends Fault {
   readonly since: number;
   readonly failedAt: number;
   /** The successes in a row. */
   readonly passes: number;
-  readonly notice: Notice;
 }
 
 /** Whether a URL is up, down, or `untested` since its member has returned to the list. */
 export class UrlHealth {
-  heldUntil = Number.NEGATIVE_INFINITY;
   #state: 'up' | 'untested' | Down = 'up';
-  #recoveredAt = Number.NEGATIVE_INFINITY;
 
   get fault(): Down | undefined {
     return typeof this.#state === 'string' ? undefined : this.#state;
@@ -45,28 +34,20 @@ export class UrlHealth {
     return this.#state === 'untested';
   }
 
-  isHeld(now: number): boolean {
-    return this.isUntested || (this.#state === 'up' && now < this.heldUntil);
-  }
-
   /** Holds the URL back until its next reply, because its ingress may not send requests to the server yet. */
   awaitTest(): void {
     if (this.#state === 'up') this.#state = 'untested';
   }
 
   /** Begins or continues a fault. */
-  fail({ reply, isFirm }: Fault, notice: Notice, now: number): void {
-    const before = this.fault ?? { since: now, notice, isFirm };
+  fail({ reply, isFirm }: Fault, now: number): void {
+    const before = this.fault ?? { since: now, isFirm };
     this.#state = { ...before, reply, isFirm: isFirm || before.isFirm, failedAt: now, passes: 0 };
   }
 
-  succeed(now: number): void {
+  succeed(): void {
     const { fault } = this;
     this.#state = fault !== undefined && fault.passes + 1 < RISE ? { ...fault, passes: fault.passes + 1 } : 'up';
-    if (fault === undefined || this.#state !== 'up') return;
-    const isFlapping = fault.notice === 'found' && fault.since - this.#recoveredAt < HOLD_DOWN.afterMs;
-    if (isFlapping) this.heldUntil = now + HOLD_DOWN.forMs;
-    if (fault.notice !== 'wasOut') this.#recoveredAt = now;
   }
 
   /** Takes a failure that is not enough for a verdict. */

@@ -32,6 +32,7 @@ const OF_MEMBER: Record<string, (rig: Rig, id: string, argument: string) => unkn
   withdraws: (rig, id) => rig.change(id, { service: undefined }),
   fails: (rig, id, message) => rig.change(id, { service: { ...NOT_READY.service, message } }),
   closes: (rig, id, serviceMaintenance) => rig.change(id, { serviceMaintenance }),
+  opens: (rig, id) => rig.change(id, { serviceMaintenance: undefined }),
   /** Starts a signed maintenance, or without a reason ends it. */
   signed: (rig, id, reason) => {
     rig.maintenances = new Map(reason === '' ? [] : [[nodeId(id), reason]]);

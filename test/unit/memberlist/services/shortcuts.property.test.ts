@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { PLACES } from '../../../../src/memberlist/services/row.ts';
+import { keyOf } from '../../../../src/memberlist/services/urls/watch-memory.ts';
 import { member, NOON } from '../../http/members.ts';
 import { RUNS } from '../random-events.ts';
 import { type Behaviour, NOT_READY, READY, STATES } from '../rig.ts';
@@ -19,13 +20,15 @@ const METADATA = {
   failed: NOT_READY,
   timedOut: { failsOnlyByTimeout: true },
   maintenance: { service: READY, serviceMaintenance: 'planned' },
+  newUrl: { service: READY, serviceUrl: urlOf('new') },
+  hint: { service: READY, urlHint: { id: 1, url: keyOf(urlOf('a')), works: false } },
   sharedUrl: { service: READY, serviceUrl: urlOf('a') },
 } as const;
 
 const keysOf = <Key extends string>(table: Record<Key, unknown>) => fc.constantFrom(...(Object.keys(table) as Key[]));
 const peer = fc.constantFrom<string>(...PEERS);
 const metadata = fc.oneof({ weight: 2, arbitrary: fc.constant('ready' as const) }, keysOf(METADATA));
-const reply = fc.constantFrom<Behaviour>(200, 200, 200, 502, 502, 404, 429, 'timeout', 'noConnection');
+const reply = fc.constantFrom<Behaviour>(200, 200, 200, 502, 502, 503, 404, 429, 'timeout', 'noConnection');
 const rarely = fc.constantFrom(false, false, true);
 
 const event = fc.oneof(
@@ -33,7 +36,7 @@ const event = fc.oneof(
   { weight: 2, arbitrary: fc.record({ id: peer, state: fc.constantFrom('healthy', 'asking'), metadata }) },
   fc.record({ id: fc.constant('own'), state: fc.constantFrom('healthy', 'asking'), metadata }),
   fc.record({ removed: peer }),
-  { weight: 4, arbitrary: fc.record({ urls: fc.subarray([...PEERS, 'own'], { minLength: 1 }), reply }) },
+  { weight: 4, arbitrary: fc.record({ urls: fc.subarray([...PEERS, 'own', 'new'], { minLength: 1 }), reply }) },
   fc.record({ list: fc.shuffledSubarray(PEERS) }),
   fc.record({ isSilent: rarely }),
   { weight: 2, arbitrary: fc.record({ status: fc.record({ isolated: rarely, stalled: rarely }) }) },
@@ -41,8 +44,8 @@ const event = fc.oneof(
   fc.record({ status: fc.record({ outdatedIds: fc.subarray(PEERS.map(nodeId), { maxLength: 1 }) }) }),
 );
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never;
-/** Each event is followed by a pause, ms. The longest outlasts a hold-down, and the time in which members settle. */
-const pause = fc.constantFrom(0, 0, 0, 100, 100, 1_000, 1_000, 4_000, 4_000, 12_000, 31_000);
+/** Each event is followed by a pause, ms. The longest outlasts a hold, and the time in which members settle. */
+const pause = fc.constantFrom(0, 0, 0, 100, 100, 1_000, 1_000, 4_000, 4_000, 12_000, 61_000);
 type Story = readonly (readonly [Event, pauseMs: number])[];
 
 /** A cluster that was down returns with a new pod, whose question gets an answer at once. */

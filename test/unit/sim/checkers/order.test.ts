@@ -18,7 +18,7 @@ function list(ids: readonly string[], seconds: number): void {
   }
 }
 
-describe('order: the hold-down of a URL that has flapped', () => {
+describe('order: the hold of a URL that has flapped', () => {
   beforeEach(() => {
     stage = new Stage(2);
     checker = stage.checker(order);
@@ -35,12 +35,18 @@ describe('order: the hold-down of a URL that has flapped', () => {
 
   it('counts from the return of an entry that was missing when its URL recovered', () => {
     list(['n0'], 100);
-    expect(() => list(['n0', 'n1'], 40)).not.toThrow();
+    expect(() => list(['n0', 'n1'], 70)).not.toThrow();
     expect(() => list(['n0', 'n1'], 1)).toThrow(/it is behind the standby/);
   });
 
-  it('is not granted again after a later absence', () => {
+  it('is granted again after an absence that follows soon', () => {
     list(['n0', 'n1'], 30);
+    list(['n0'], 5);
+    expect(() => list(['n0', 'n1'], 70)).not.toThrow();
+  });
+
+  it('is not granted again after a later absence', () => {
+    list(['n0', 'n1'], 60);
     list(['n1', 'n0'], 15);
     list(['n0'], 5);
     expect(() => list(['n0', 'n1'], 10)).not.toThrow();

@@ -18,6 +18,7 @@ const POD: PodRecording = {
   from: -60,
   to: 90,
   lists: [],
+  causes: {},
   messages: [],
   periods: [],
 };

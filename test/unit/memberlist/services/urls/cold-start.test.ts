@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { named } from '../../gossiping-mesh.ts';
 import { type Behaviour, Rig, watched } from '../../rig.ts';
 
 const EXPIRED = { status: 200, certificate: 'expired' } as const;
@@ -33,7 +34,7 @@ describe('a URL that has never worked', () => {
   });
 
   it("counts if only the agent's own URL has worked", () => {
-    expect(unread({ eu: 502, us: 'timeout' }).unhealthy).toEqual(['eu']);
+    expect(unread({ eu: 502, us: 'timeout' }).order()).toEqual(['us', 'own', 'eu!']);
   });
 
   it.each<Behaviour>([502, EXPIRED])(
@@ -44,7 +45,8 @@ describe('a URL that has never worked', () => {
   );
 
   it('moves nothing if only URLs of another scheme have worked', () => {
-    const sites = unread({ plain: { status: 502, certificate: undefined } });
+    const sites = new Rig();
+    sites.urls['plain'] = { status: 502, certificate: undefined };
     sites.publish('eu', { serviceUrl: 'http://plain.example' });
     expect(sites.run(60)).toBe('eu');
   });
@@ -54,9 +56,52 @@ describe('a URL that has never worked', () => {
     (eu) => {
       const sites = unread({ eu });
       expect(sites.run(60)).toBe('eu');
-      expect(sites.list.port.neverWorked?.()).toEqual(['eu']);
+      expect([sites.list.port.neverWorked?.(), sites.unhealthy]).toEqual([['eu'], ['eu']]);
+      expect(sites.heard.get('eu')?.service).toMatchObject({ status: 'READY', neverWorked: true });
       sites.run(15, { eu: 200 });
-      expect(sites.list.port.neverWorked?.()).toEqual([]);
+      expect([sites.list.port.neverWorked?.(), sites.unhealthy]).toEqual([[], []]);
     },
   );
+
+  it('is a warning only from the moment at which another URL works', () => {
+    const sites = unread({ eu: 'noConnection', us: 'timeout', own: 'timeout' });
+    expect(sites.unhealthy).toEqual([]);
+    sites.urls['own'] = 200;
+    while (sites.list.port.neverWorked?.().includes('own')) sites.wait(0.1);
+    expect(['eu', 'us'].map((name) => sites.heard.get(name)?.service?.neverWorked)).toEqual([true, true]);
+  });
+
+  it.each<readonly [Behaviour, string[]]>([
+    ['timeout', []],
+    ['noConnection', []],
+    ['unknown', []],
+    [503, ['own']],
+  ])("is a warning for the agent's own member with %j in %j", (own, warned) => {
+    expect(unread({ own }).unhealthy).toEqual(warned);
+  });
+
+  it('is no warning in a large mesh after one lost request, or for a rate limit', () => {
+    const sites = new Rig([...named('s', 99), 'own']);
+    const lost = new Set<string>();
+    for (const name of named('s', 99)) sites.urls[name] = () => (lost.size < lost.add(name).size ? 'timeout' : 200);
+    sites.urls['s3'] = 429;
+    for (let second = 0; second < 120; second += 1) {
+      sites.wait(1);
+      expect(sites.unhealthy).toEqual([]);
+    }
+    expect(lost.size).toBeGreaterThan(15);
+  });
+
+  it.each<readonly [Behaviour, RegExp]>([
+    [504, /^its URL returned 504$/],
+    [503, /^its URL returned 503;/],
+    ['noConnection', /^this agent could not connect to its URL;/],
+    ['timeout', /^its URL did not respond to this agent;/],
+  ])('has the cause of %j after a 502, even when the agent reads what it has stored', (eu, cause) => {
+    const sites = unread({ eu: 502 });
+    const stored = sites.list.memory.toStore();
+    sites.run(25, { eu });
+    sites.list.memory.adopt(stored);
+    expect(sites.heard.get('eu')?.service?.cause).toMatch(cause);
+  });
 });

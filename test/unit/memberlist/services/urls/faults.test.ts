@@ -33,14 +33,6 @@ describe('without a doubt', () => {
     expect(sites.outage('eu')).toBeUndefined();
   });
 
-  it('a changed URL keeps its place until it has been seen working', () => {
-    const sites = watched();
-    sites.publish('eu', { serviceUrl: 'https://new.example' });
-    expect(sites.run(120, { new: 503 })).toBe('eu');
-    sites.run(15, { new: 200 });
-    expect(sites.run(15, { new: 502 })).toBe('eu us');
-  });
-
   it.each<Behaviour>([502, 404, 'noConnection'])('seven failures in a row with %j move nothing', (failure) => {
     let count = 0;
     const eu = () => {

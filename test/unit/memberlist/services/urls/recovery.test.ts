@@ -113,27 +113,4 @@ describe('a URL that fails again', () => {
     sites.publish('eu', NOT_READY);
     expect(sites.history.timelineOf('eu')?.periods).toHaveLength(4);
   });
-
-  it('within a minute is held back for 30 s after it recovers, without a mark or an outage', () => {
-    const sites = recovered(40);
-    sites.secondsUntil('us', { eu: 502 });
-    expect(sites.run(10, { eu: 200 })).toBe('us');
-    expect(sites.order()).toEqual(['us', 'own', 'eu']);
-    expect(sites.outage('eu')).toBeUndefined();
-    expect(10 + sites.secondsUntil('eu')).toBeCloseTo(30.5, 0);
-  });
-
-  it('after more than a minute leads as soon as it recovers', () => {
-    const sites = recovered(61);
-    sites.secondsUntil('us', { eu: 502 });
-    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
-  });
-
-  it('leads as soon as it recovers, if the member itself has reported the failure at once', () => {
-    const sites = recovered(5);
-    sites.publish('eu', {}, 'asking');
-    sites.secondsUntil('us', { eu: 502 });
-    sites.publish('eu');
-    expect(sites.secondsUntil('eu', { eu: 200 })).toBeLessThan(1);
-  });
 });

@@ -31,11 +31,9 @@ describe('without a reader, the watch of URLs requests', () => {
       sites.publish('s0', { serviceUrl: `https://s0.example/${turn}` });
       sites.wait(1);
     }
-    expect(
-      Object.values(sites.takeRequests())
-        .toSorted((a, b) => a - b)
-        .slice(0, 5),
-    ).toEqual(named('s', 5).map(() => expect.closeTo(10, -0.5)));
+    const { s0, own: _, ...others } = sites.takeRequests();
+    expect(Object.values(others)).toEqual(named('s', 4).map(() => expect.closeTo(11, -0.7)));
+    expect(s0).toBeLessThanOrEqual(12 + 25 + 11);
   });
 });
 

@@ -1,0 +1,53 @@
+/** Keeps a server that fails again and again from taking its clients back each time. All times are monotonic. */
+import { MIN_RECOVERY_MS } from '../outages/timeline.ts';
+
+/** A server that fails within this time of its return has to work for as long before it leads again. */
+const CLEAN_MS = 60_000;
+
+export type Hold =
+  /** `starting` is a server that has not worked since it came into view, stopped or was in maintenance. */
+  | { readonly state: 'starting' | 'steady' }
+  | { readonly state: 'failed'; readonly isRepeated: boolean }
+  /** It has worked for less than a minute since a failure. It is `held` if that failure was a repeated one. */
+  | { readonly state: 'returned' | 'held'; readonly at: number };
+
+/** What has become of a member's entry. It is `unclear` while the entry is behind or out for no known failure. */
+export type Course = 'works' | 'fails' | 'stops' | 'maintenance' | 'unclear';
+
+export const STARTING: Hold = { state: 'starting' };
+const STEADY: Hold = { state: 'steady' };
+
+export function holdAfter(before: Hold, course: Course, now: number): Hold {
+  const hold = before.state === 'held' && now >= heldUntil(before) ? STEADY : before;
+  switch (course) {
+    case 'works':
+      if (hold.state === 'failed') return { state: hold.isRepeated ? 'held' : 'returned', at: now };
+      return hold.state === 'starting' ? STEADY : hold;
+    case 'fails':
+      if (hold.state === 'starting' || hold.state === 'failed') return hold;
+      return { state: 'failed', isRepeated: isRepeatedAt(hold, now) };
+    case 'stops':
+      return hold.state === 'failed' ? hold : STARTING;
+    case 'maintenance':
+      return STARTING;
+    default:
+      return hold;
+  }
+}
+
+/** When a hold ends. It is 0 without one. */
+export function heldUntil(hold: Hold): number {
+  return hold.state === 'held' ? hold.at + CLEAN_MS : 0;
+}
+
+/** Ends a hold early. The next failure within the minute still is a repeated one. */
+export function released(hold: Hold): Hold {
+  return hold.state === 'held' ? { ...hold, state: 'returned' } : hold;
+}
+
+/** A return that has lasted only for a moment belongs to the failure before it. */
+function isRepeatedAt(hold: Hold, now: number): boolean {
+  if (hold.state !== 'returned') return hold.state === 'held';
+  const workedMs = now - hold.at;
+  return workedMs >= MIN_RECOVERY_MS && workedMs < CLEAN_MS;
+}
