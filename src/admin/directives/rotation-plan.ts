@@ -2,9 +2,9 @@
 import { ExplainedError, quote } from '../../base/text.ts';
 import { RETIREMENT, retirementContent, retirementOf } from '../../directives/retirement.ts';
 import type { UnsignedDirective } from '../../directives/signature.ts';
-import type { Directive } from '../../store/directive.ts';
+import { type Directive, VERSION_STEP } from '../../store/directive.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { type Draft, VERSION_STEP } from './publish.ts';
+import type { Draft } from './publish.ts';
 
 /**
  * How far ahead of the clock a version that a rotation signs may be. Servers accept versions up to an hour ahead, so a

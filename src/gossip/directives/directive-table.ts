@@ -1,4 +1,12 @@
-import { type Directive, hashOf, hashOfKeys, MAX_DIRECTIVES, slotOf, supersedes } from '../../store/directive.ts';
+import {
+  type Directive,
+  hashOf,
+  hashOfKeys,
+  isAhead,
+  MAX_DIRECTIVES,
+  slotOf,
+  supersedes,
+} from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 import {
   DIRECTIVE_BUCKETS,
@@ -68,7 +76,7 @@ export class DirectiveTable {
       if (!this.#keys.includes(item.signer)) return 'untrusted';
       const held = added.get(slotOf(item)) ?? this.#set.get(item.kind, item.name);
       if (held !== undefined && !supersedes(item, held)) return hashOf(item) === hashOf(held) ? 'known' : 'superseded';
-      if (item.version > latest) return 'ahead';
+      if (isAhead(item, held, latest)) return 'ahead';
       if (held === undefined && size >= MAX_DIRECTIVES) return 'full';
       if (held === undefined) size += 1;
       added.set(slotOf(item), item);

@@ -3,8 +3,11 @@ import { WAN } from '../../../sim/engine/latency.ts';
 import { EPOCH } from '../../../sim/engine/node-clock.ts';
 import { directTransport, type Transport } from '../../../sim/engine/transport.ts';
 import { trust } from '../../../sim/faults/directives.ts';
+import { DAY_MS } from '../../../src/base/duration.ts';
+import { KINDS } from '../../../src/directives/kinds.ts';
+import { MAINTENANCE } from '../../../src/directives/maintenance.ts';
 import { DirectiveTable } from '../../../src/gossip/directives/directive-table.ts';
-import { type Directive, MAX_DIRECTIVES } from '../../../src/store/directive.ts';
+import { type Directive, MAX_DIRECTIVES, VERSION_STEP } from '../../../src/store/directive.ts';
 import { heldCounts, meshWithKeys, publishBlocks, trafficOf } from '../../helpers/sim/sim-directives.ts';
 import { stepsOf, worldOf } from '../../helpers/sim/sim-world.ts';
 
@@ -185,5 +188,58 @@ describe('calls about directives', () => {
     expect([failures, heldCounts(world)]).toEqual([0, [1, 0]]);
     expect(directiveCalls).toBeGreaterThan(5);
     expect(directiveCalls).toBeLessThan(15);
+  });
+});
+
+describe('a maintenance from the future', () => {
+  const FAR = 9_000;
+  const LATEST = 1_000;
+  const maintenance = (version: number, signer = 'a'): Directive => ({
+    ...block('eu', version, signer),
+    kind: MAINTENANCE,
+  });
+
+  it('gives way to the next step of any trusted key, and to no more', () => {
+    const table = new DirectiveTable(['a', 'b'], [maintenance(FAR)]);
+    const items = [
+      maintenance(FAR + VERSION_STEP + 1),
+      maintenance(FAR + VERSION_STEP, 'c'),
+      { ...maintenance(FAR + VERSION_STEP), name: 'us' },
+      maintenance(FAR + VERSION_STEP, 'b'),
+    ];
+    expect(table.outcomesOf(items, LATEST)).toEqual(['ahead', 'untrusted', 'ahead', 'added']);
+  });
+
+  it.each([...Object.keys(KINDS), 'unknown'].filter((kind) => kind !== MAINTENANCE))(
+    'is no precedent for the kind %s',
+    (kind) => {
+      const table = new DirectiveTable(['a'], [{ ...maintenance(FAR), kind }, maintenance(FAR)]);
+      expect(table.outcomesOf([{ ...maintenance(FAR + 1), kind }], LATEST)).toEqual(['ahead']);
+    },
+  );
+
+  it('cannot be reached step by step while the clock is right', () => {
+    const table = new DirectiveTable(['a'], []);
+    const steps = [LATEST, LATEST + 1, LATEST + VERSION_STEP].map((version) => maintenance(version));
+    expect(table.outcomesOf(steps, LATEST)).toEqual(['added', 'ahead', 'ahead']);
+  });
+
+  it('is replaced by gossip where it is held, and only its replacement spreads when the date comes', () => {
+    const world = meshWithKeys(['a', 'a', 'a']);
+    const far = EPOCH + world.now + 3 * DAY_MS;
+    const signed = (version: number) => [world.authors.sign(maintenance(version), 'default')];
+    const versions = () => world.live().map(({ life }) => life?.core.directives.get(MAINTENANCE, 'eu')?.version);
+    for (const host of ['n0', 'n1']) world.send(host, { kind: 'submitDirectives', items: signed(far), isStored: true });
+    trafficOf(world, 5);
+    expect(versions()).toEqual([far, far, undefined]);
+
+    const end = far + VERSION_STEP;
+    world.send('n0', { kind: 'submitDirectives', items: signed(end) });
+    trafficOf(world, 5);
+    expect(versions()).toEqual([end, end, undefined]);
+
+    for (const host of world.live()) host.clock.ahead = 3 * DAY_MS;
+    trafficOf(world, 60);
+    expect(versions()).toEqual([end, end, end]);
   });
 });

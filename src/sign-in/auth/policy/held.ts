@@ -2,7 +2,7 @@ import { Listeners } from '../../../base/listeners.ts';
 import type { DirectiveOutcome } from '../../../directives/api.ts';
 import { type PolicyTrust, verifyDirective } from '../../../directives/signature.ts';
 import { parsePublicKey } from '../../../platform/security/user-key.ts';
-import { type Directive, hashOf, supersedes } from '../../../store/directive.ts';
+import { type Directive, hashOf, isAhead, supersedes } from '../../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../../store/directive-set.ts';
 
 /**
@@ -81,7 +81,7 @@ export class HeldDirectives {
       const held = this.#set.get(directive.kind, directive.name);
       if (held !== undefined && hashOf(held) === hashOf(directive)) return 'known';
       if (!supersedes(directive, held)) return 'superseded';
-      return directive.version > latest ? 'ahead' : this.#set.add(directive);
+      return isAhead(directive, held, latest) ? 'ahead' : this.#set.add(directive);
     });
     for (const [index, { kind, name }] of isStored ? directives.entries() : []) {
       const held = this.#set.get(kind, name);
