@@ -89,6 +89,8 @@ export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, 
   const place = earned === 'preferred' && (isUntested || heldBack) ? 'heldBack' : earned;
   const marks = {
     ...ofList,
+    // A member that is only last known may have been scaled down on purpose since, and its loss has its own alert.
+    ...(!isLastKnown && target?.failsAtGateway === true && { failsAtGateway: true }),
     ...(heldBack && { heldBack }),
     ...(looksMistaken(evidence, prober) && { neverWorked: true }),
     ...(isUnjudged(evidence, row.blame) && { isUnjudged: true }),

@@ -21,7 +21,7 @@ export type Place = (typeof PLACES)[number];
  */
 export type Blame = 'member' | 'uplink' | 'unproven';
 
-type Mark = 'lastKnown' | 'failsUrlTest' | 'heldBack' | 'neverWorked' | 'isUnjudged' | 'cause';
+type Mark = 'lastKnown' | 'failsUrlTest' | 'failsAtGateway' | 'heldBack' | 'neverWorked' | 'isUnjudged' | 'cause';
 
 export interface Row {
   readonly record: SourceMember;

@@ -45,6 +45,8 @@ export interface MemberFacts {
   /** The member's certificate in DER. Only an agent has this field and the ones below, because the JSON lacks them. */
   readonly certificate?: Uint8Array | undefined;
   readonly metadataBytes?: number;
+  /** Whether the URL of its `READY` service has worked from here, and now returns a gateway error or 503. */
+  readonly failsAtGateway?: boolean | undefined;
 }
 
 /** A member with its verdict. All views take this shape: the JSON, watches, pages, metrics and commands. */
@@ -82,5 +84,6 @@ export function factsOf(member: SourceMember): MemberFacts {
     certificateExpiresAt: member.certificateExpiresAt,
     certificate: member.certificate,
     metadataBytes: member.metadata.length,
+    failsAtGateway: member.failsAtGateway,
   };
 }

@@ -147,6 +147,11 @@ export class Target {
     return this.last !== undefined && this.baseline.usual === undefined;
   }
 
+  /** Whether the URL has worked, and its fault is a gateway error or 503. */
+  get failsAtGateway(): boolean {
+    return this.health.fault?.reply.outcome === 'gatewayError' && this.baseline.usual !== undefined;
+  }
+
   /** Whether it keeps its place only because it has never worked. */
   get keepsMissing(): boolean {
     return !this.isKnown && this.#misses >= MISSES;
@@ -197,6 +202,7 @@ export class Target {
         health.fault?.reply,
         health.isUntested,
         this.hasNeverWorked,
+        this.failsAtGateway,
         this.mayBeOutOfReach,
         this.keepsMissing && this.reach.isSilent,
         this.keepsMissing,
