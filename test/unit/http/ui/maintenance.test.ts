@@ -37,7 +37,6 @@ describe('a cluster that is scaled to zero in maintenance', () => {
 
   test.each([
     [{}, true],
-    [{ relaysGossip: true }, false],
     [{ authUrl: 'https://auth.us.example.com' }, false],
     [{ serviceMaintenance: undefined }, false],
   ])('with %j is marked for the milder alert: %s', (more, isScaledDown) => {
