@@ -132,7 +132,9 @@ export const order: CheckerFactory = (world) => {
           const backAt = Math.max(
             ...[times.failed, times.missing].map((at) => at.get(url) ?? Number.NEGATIVE_INFINITY),
           );
-          const responds = [backAt + (times.flapping.has(url) ? HOLD_MS : 0), observer.since].every(isLongAgo);
+          // The failures of a copy's URL count for its member too.
+          const mayBeHeld = times.flapping.has(url) || world.hostsOf(nodeId(id)).some(({ isCopy }) => isCopy);
+          const responds = [backAt + (mayBeHeld ? HOLD_MS : 0), observer.since].every(isLongAgo);
           if (responds) times.flapping.delete(url);
           // A copy lists the URL of its original as its own.
           const works = responds || (isOwn && observer.sidecar?.site === undefined && observer.serves);
