@@ -12,7 +12,7 @@ export type Hold =
   | { readonly state: 'returned' | 'held'; readonly at: number };
 
 /** What has become of a member's entry. It is `unclear` while the entry is behind or out for no known failure. */
-export type Course = 'works' | 'fails' | 'stops' | 'maintenance' | 'unclear';
+export type Course = 'works' | 'fails' | 'startsOrStops' | 'maintenance' | 'unclear';
 
 export const STARTING: Hold = { state: 'starting' };
 const STEADY: Hold = { state: 'steady' };
@@ -26,7 +26,7 @@ export function holdAfter(before: Hold, course: Course, now: number): Hold {
     case 'fails':
       if (hold.state === 'starting' || hold.state === 'failed') return hold;
       return { state: 'failed', isRepeated: isRepeatedAt(hold, now) };
-    case 'stops':
+    case 'startsOrStops':
       return hold.state === 'failed' ? hold : STARTING;
     case 'maintenance':
       return STARTING;
@@ -40,8 +40,9 @@ export function heldUntil(hold: Hold): number {
   return hold.state === 'held' ? hold.at + CLEAN_MS : 0;
 }
 
-/** Ends a hold early. The next failure within the minute still is a repeated one. */
+/** Ends a hold early, or calls off the one that would follow a failure. The next failure may start one again. */
 export function released(hold: Hold): Hold {
+  if (hold.state === 'failed' && hold.isRepeated) return { ...hold, isRepeated: false };
   return hold.state === 'held' ? { ...hold, state: 'returned' } : hold;
 }
 

@@ -101,8 +101,10 @@ export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, 
 
 /** Returns a row without its hold, for the time in which no other server works. */
 export function withoutHold(row: Row): Row {
+  const hold = released(row.hold);
+  if (hold === row.hold) return row;
   const { heldBack, ...marks } = row.marks ?? {};
-  return heldBack === true ? { ...row, place: 'preferred', hold: released(row.hold), marks: unlessEmpty(marks) } : row;
+  return { ...row, hold, place: heldBack === true ? 'preferred' : row.place, marks: unlessEmpty(marks) };
 }
 
 function unlessEmpty(marks: NonNullable<Row['marks']>): Row['marks'] {
@@ -112,9 +114,9 @@ function unlessEmpty(marks: NonNullable<Row['marks']>): Row['marks'] {
 /** Says why an entry is behind the working ones, or out. */
 function courseOf(condition: Condition | undefined, { member, target, doubt }: Evidence): Course {
   if (member.decoded.serviceMaintenance !== undefined) return 'maintenance';
-  if (member.left) return 'stops';
   // The ingress of a server that starts for the first time may lag.
-  if (target?.hasNeverWorked === true && doubt === 'none') return 'unclear';
+  const isFirstLag = target?.hasNeverWorked === true && target.responds === false && doubt === 'none';
+  if (member.left || isFirstLag) return 'startsOrStops';
   return condition?.kind === 'failure' || target?.responds === false ? 'fails' : 'unclear';
 }
 

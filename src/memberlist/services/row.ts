@@ -4,7 +4,7 @@ import type { Condition } from '../outages/timeline.ts';
 import { lastUsableUrl, usableUrl } from '../verdict/service.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
 import { type Contact, isKept, isUnreachable } from './contact.ts';
-import { type Hold, STARTING } from './hold.ts';
+import { type Hold, released, STARTING } from './hold.ts';
 import { type Presence, withPresence } from './presence.ts';
 import type { Doubt } from './urls/findings.ts';
 import type { Prober } from './urls/prober.ts';
@@ -53,7 +53,8 @@ export function withRecord(before: Row | undefined, record: SourceMember): Row {
 
 /** Whether only a new record, a reply or a change of the viewpoint can change a row. */
 export function isAtRest({ presence, contact, blame, hold }: Row): boolean {
-  return contact === 'inTouch' && blame === 'member' && presence.state !== 'answered' && hold.state !== 'held';
+  const dependsOnOthers = released(hold) !== hold;
+  return contact === 'inTouch' && blame === 'member' && presence.state !== 'answered' && !dependsOnOthers;
 }
 
 /** Returns a member as readers get it. */
