@@ -27,8 +27,8 @@ export class StandInMember {
   #release = 0;
   #service = READY;
 
-  constructor(id: NodeId, address: string, issued: Issued) {
-    this.envelope = { source: id, mesh: MESH };
+  constructor(id: NodeId, address: string, issued: Issued, mesh = MESH) {
+    this.envelope = { source: id, mesh };
     this.#address = address;
     this.#certificate = parsed(issued).raw;
     this.#key = createPrivateKey(issued.key);
@@ -48,7 +48,7 @@ export class StandInMember {
   }
 
   signProbe(nonce: Uint8Array): Uint8Array {
-    return signParts(['muster-probe-v1', MESH, this.envelope.source, nonce], this.#key);
+    return signParts(['muster-probe-v1', this.envelope.mesh, this.envelope.source, nonce], this.#key);
   }
 
   #sign(version: Version, questions: readonly Question[]): MemberRecord {
@@ -66,7 +66,7 @@ export class StandInMember {
     });
     const metadata = withReplicaNotes(shown, { balanced: true, replaced: [], questions });
     const claim = { version, state: 'HEALTHY', left: false, address: this.#address } as const;
-    const signature = signRecord(MESH, { ...claim, id, metadata }, this.#key);
+    const signature = signRecord(this.envelope.mesh, { ...claim, id, metadata }, this.#key);
     return new MemberRecord(id, claim, metadata, { certificate: this.#certificate, signature });
   }
 }

@@ -2,6 +2,7 @@ import type { ServerHttp2Session } from 'node:http2';
 import type { Result } from '../../src/base/result.ts';
 import { framed, MessageReader } from '../../src/node/grpc/frames.ts';
 import type { Fingerprint } from '../../src/store/fingerprint.ts';
+import type { MemberRecord } from '../../src/store/record.ts';
 import { decodeDiff, decodeHeartbeatRequest, decodeProbeRequest, decodeStepRequest } from '../../src/wire/decode.ts';
 import { encodeDeltaResponse, encodeDiff, encodeProbeResponse, encodeStep } from '../../src/wire/encode.ts';
 import type { Step } from '../../src/wire/step.ts';
@@ -18,6 +19,8 @@ export interface SharedState {
   readonly counts: Record<'connections' | 'pushes' | 'openingPushes', number>;
   /** From the agent's last heartbeat. */
   fingerprint: Fingerprint;
+  /** Gets the records of each push. */
+  readonly onPush?: (records: readonly MemberRecord[]) => void;
 }
 
 /** Serves one connection of the agent. A stand-in keeps no memberlist, and always claims to hold the same records. */
@@ -27,7 +30,9 @@ export function serveGossip(session: ServerHttp2Session, member: StandInMember, 
   let messages = 0;
   const respond = (step: Step, bytes: Buffer): Buffer => {
     messages += 1;
-    if (step === 'diff' && valid(decodeDiff(bytes)).message.pushOnly) {
+    const diff = step === 'diff' ? valid(decodeDiff(bytes)).message : undefined;
+    if (diff?.pushOnly === true) {
+      shared.onPush?.(diff.delta);
       counts.pushes += 1;
       if (messages === 1) counts.openingPushes += 1;
     }

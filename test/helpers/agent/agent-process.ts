@@ -32,6 +32,9 @@ export interface MemberJson {
     readonly status: string;
     readonly message?: string;
     readonly cause?: string;
+    readonly responds?: boolean;
+    readonly heldBack?: boolean;
+    readonly neverWorked?: boolean;
   };
   readonly serviceMaintenance?: string;
   readonly isLocal: boolean;

@@ -24,6 +24,8 @@ export class DnsServer {
   readonly names = new Map<string, string>();
   /** These names do not exist, whatever else is set. */
   readonly deletedNames = new Set<string>();
+  /** For each of these addresses, a name that does not exist for queries from it. */
+  readonly hiddenNames = new Map<string, string>();
   isSilent = false;
   /** Queries from these addresses get no response. */
   readonly ignoredClients = new Set<string>();
@@ -42,7 +44,7 @@ export class DnsServer {
         (name) => query.indexOf(encodedName(name), HEADER_BYTES) === HEADER_BYTES,
       );
       if (this.isSilent || isIgnored || this.ignoredClients.has(address)) return;
-      socket.send(this.#reply(query), port, address);
+      socket.send(this.#reply(query, address), port, address);
     });
   }
 
@@ -58,9 +60,9 @@ export class DnsServer {
     this.#socket.close();
   }
 
-  #answerFor(asked: Buffer): DnsAnswer {
+  #answerFor(asked: Buffer, client: string): DnsAnswer {
     const isAsked = (name: string): boolean => encodedName(name).equals(asked);
-    if ([...this.deletedNames].some(isAsked)) return 'NXDOMAIN';
+    if ([...this.deletedNames, this.hiddenNames.get(client) ?? []].flat().some(isAsked)) return 'NXDOMAIN';
     const own = [...this.names].find(([name]) => isAsked(name));
     return own === undefined ? this.answer : [own[1]];
   }
@@ -68,12 +70,12 @@ export class DnsServer {
   /**
    * Echoes the question, and answers it if it is for an A record or the service. A name has no records of other types.
    */
-  #reply(query: Buffer): Buffer {
+  #reply(query: Buffer, client: string): Buffer {
     const endOfName = query.indexOf(0, HEADER_BYTES);
     const question = query.subarray(HEADER_BYTES, endOfName + 5);
     const isForAddress = query.readUInt32BE(endOfName + 1) === A_RECORD;
     if (isForAddress) this.asked += 1;
-    const answer = this.#answerFor(question.subarray(0, -4));
+    const answer = this.#answerFor(question.subarray(0, -4), client);
     const addresses = isForAddress && typeof answer !== 'string' ? answer : [];
     const { service } = this;
     const isForService =

@@ -14,7 +14,7 @@ import { startMember } from './two-sites.ts';
 export const PUBLIC_CHECK = `--service-public-check=${PUBLIC_PATH}`;
 
 /** A lab of at least seven hosts with a name server, which leads every name to host 6. */
-async function labWithNames(context: Lifetime, hostCount = 7) {
+export async function labWithNames(context: Lifetime, hostCount = 7) {
   const lab = labOf(context, hostCount);
   const { agents, network } = lab;
   const dns = await DnsServer.listen(network.observer);
@@ -32,7 +32,7 @@ type FrontedOptions = Parameters<typeof startMember>[2] & {
 };
 
 /** A member whose URL has a name, and leads through nginx to the servers of its pods. */
-async function startBehindNginx(lab: Lab, context: Lifetime, options: FrontedOptions) {
+export async function startBehindNginx(lab: Lab, context: Lifetime, options: FrontedOptions) {
   const name = `${options.id}.shop.test`;
   const service = new Balancer();
   context.onTestFinished(() => service.close());
@@ -129,7 +129,7 @@ interface BothOptions {
   /** Of both members. Default: `today`. */
   readonly build?: string;
   /** Runs before any pod starts. */
-  readonly prepare?: (lab: Lab) => void;
+  readonly prepare?: (lab: Lab, dns: DnsServer) => void;
 }
 
 /** The options for two sites without a public check, or any other setting that is optional. */
@@ -141,7 +141,7 @@ export async function bothBehindNginx(context: Lifetime, options: BothOptions = 
   const { lab, dns, inside } = named;
   dns.names.set('standby.shop.test', lab.host(5).management);
   const { primary: flags = [PUBLIC_CHECK], rootStatus, build = 'today' } = options;
-  options.prepare?.(lab);
+  options.prepare?.(lab, dns);
   const primary = await startPrimary(named, context, flags, build, rootStatus);
   const standby = await startBehindNginx(lab, context, {
     id: 'standby',

@@ -59,6 +59,11 @@ export class Site {
     this.#program = { ...this.#program, env: {} };
   }
 
+  /** Pods that start from now on have these environment variables too. */
+  addVariables(env: Readonly<Record<string, string>>): void {
+    this.#program = { ...this.#program, env: { ...this.#program.env, ...env } };
+  }
+
   async startBoth(key: Issued, flags: readonly string[], status: number): Promise<[SitePod, SitePod]> {
     return Promise.all([this.start(this.hosts[0], key, flags, status), this.start(this.hosts[1], key, flags, status)]);
   }

@@ -94,7 +94,8 @@ test('the page and doctor say that a URL has never worked', async (context) => {
   other.origin.status = 503;
   await agents.start('us', ...PATIENT, '--join', agent.gossip, ...other.flags);
   const page = async () => (await agent.get(`${MEMBERS_PATH}us`, { accept: 'text/html' })).text();
-  await expect.poll(page, PATIENTLY).toContain('It has never worked from here.');
+  await expect.poll(page, PATIENTLY).toContain('its URL has never worked from here');
+  expect((await page()).match(/never worked/g)).toHaveLength(1);
   const { stdout } = await runMuster(['doctor'], { env: { MUSTER_HTTP: `http://${agent.http}` } });
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain('fails: it returned 503; it has never worked from here');
   other.origin.status = 200;
