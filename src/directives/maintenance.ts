@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type NodeId, nodeId } from '../base/brands.ts';
-import { isReason } from '../base/metadata.ts';
+import { isReason, MAX_REASON_LENGTH } from '../base/metadata.ts';
 import type { Directive } from '../store/directive.ts';
 import type { Directives } from '../store/directive-set.ts';
 import { readContent } from './json.ts';
@@ -8,6 +8,14 @@ import { directiveReason } from './reason.ts';
 
 /** The kind of the directive that starts or ends a cluster's maintenance. It is named after the cluster's id. */
 export const MAINTENANCE = 'maintenance';
+
+/** The reason of a maintenance. Memberlists show it, so its limit is lower than that of other reasons. */
+export const MAINTENANCE_REASON = z
+  .string()
+  .trim()
+  .refine(isReason, {
+    error: `must be one line of 1 to ${MAX_REASON_LENGTH} printable characters, where an emoji counts as two`,
+  });
 
 const ENDED = z.object({ ended: z.literal(true) });
 const NO_REASON = 'started by an administrator';

@@ -46,6 +46,8 @@ export interface MeshTarget {
    * server.
    */
   readonly spareAgent?: Result<NodeAccess, readonly string[]> | undefined;
+  /** Whether `spareAgent` is asked before the search for auth servers, which can take ten seconds. */
+  readonly asksAgentFirst?: boolean;
   /** The user's command with `--http` added, which is suggested if no auth server can be used. */
   readonly commandWithAgent?: string | undefined;
   /** Whether changes are sent without a question. */
@@ -127,7 +129,7 @@ async function connect(
   run: Connected,
   { excluding, mayUseFolderKey = false, acceptsExpired }: ContextOptions,
 ): Promise<Omit<PolicyContext, 'sent'>> {
-  const { folder, agent, caFile, server: named, commandWithAgent, spareAgent } = target;
+  const { folder, agent, caFile, server: named, commandWithAgent, spareAgent, asksAgentFirst } = target;
   const hasList = folder !== undefined && folderHas(folder, CLUSTER_LIST);
   const list = hasList ? await readClusterList(folder, run.notice, target.isUrgent) : undefined;
   const key = await (target.key?.() ?? readPolicyKey(folder));
@@ -142,9 +144,10 @@ async function connect(
   const spareKey = hasSpare ? await keyIn(folder, POLICY_KEY) : undefined;
   const isNamed = adminName(publicKeyOf(key), team?.admins) !== undefined;
   const requirements = { key, spareKey, excluding, refused, acceptsExpired, isNamed };
+  const sources = { folder, caFile, list, named, commandWithAgent, asksAgentFirst };
   const opened =
     agent === undefined
-      ? await openAuthServerOrAgent({ folder, caFile, list, named, commandWithAgent }, spareAgent, requirements, run)
+      ? await openAuthServerOrAgent(sources, spareAgent, requirements, run)
       : await openAgent(agent, list?.mesh, requirements, run);
   const isInUse = (publicKey: string): boolean => retirementOf(opened.directives, publicKey) === undefined;
   // During a rotation, policy.key is already retired, so sign with policy.next.key. An urgent block must not wait for

@@ -150,34 +150,49 @@ export async function openAuthServer(
 }
 
 /**
- * Opens an auth server or, if none is usable, the agent of MUSTER_HTTP. The folder does not say whether a mesh has auth
- * servers, so they are tried first. The agent is not used if its memberlist shows an auth server, because a command can
- * confirm less through an agent.
+ * Opens an auth server or the agent of MUSTER_HTTP. The folder does not say whether a mesh has auth servers, so they
+ * are tried first unless `asksAgentFirst` is set. The agent is not used if its memberlist shows an auth server, because
+ * a command can confirm less through an agent.
  *
  * @throws {Error}
  */
 export async function openAuthServerOrAgent(
-  sources: ServerSources,
+  { asksAgentFirst = false, ...sources }: ServerSources & { readonly asksAgentFirst?: boolean | undefined },
   agent: Result<NodeAccess, readonly string[]> | undefined,
   requirements: Requirements,
   run: Connected,
 ): Promise<Opened> {
+  const openSpare = async () => openSpareAgent(agent, sources.list?.mesh, requirements, run);
+  const early = asksAgentFirst ? await openSpare() : undefined;
+  if (early?.ok === true) return early.value;
   const warnings: string[] = [];
   const found = await openAuthServer(sources, requirements, { ...run, warn: (text) => void warnings.push(text) }).then(
     ok,
     err,
   );
-  if (!found.ok && agent?.ok === true) {
-    const opened = await openAgent(agent.value, sources.list?.mesh, requirements, run, 'MUSTER_HTTP').then(ok, err);
-    if (!opened.ok) warnings.push(errorMessage(opened.error));
-    else if (!opened.value.members.some(showsAuthServer)) {
-      run.warn(`using the agent of MUSTER_HTTP, ${nodeName(agent.value)}`);
-      return opened.value;
-    }
-  } else if (!found.ok && agent?.ok === false) warnings.push(...agent.error);
+  if (!found.ok) {
+    const spare = early ?? (await openSpare());
+    if (spare.ok) return spare.value;
+    warnings.push(...spare.error);
+  }
   for (const text of warnings) run.warn(text);
   if (found.ok) return found.value;
   throw found.error;
+}
+
+/** Opens the agent of MUSTER_HTTP. The error is an empty list if there is none, or if the mesh has auth servers. */
+async function openSpareAgent(
+  agent: Result<NodeAccess, readonly string[]> | undefined,
+  mesh: string | undefined,
+  requirements: Requirements,
+  run: Connected,
+): Promise<Result<Opened, readonly string[]>> {
+  if (agent?.ok !== true) return agent ?? err([]);
+  const opened = await openAgent(agent.value, mesh, requirements, run, 'MUSTER_HTTP').then(ok, err);
+  if (!opened.ok) return err([errorMessage(opened.error)]);
+  if (opened.value.members.some(showsAuthServer)) return err([]);
+  run.warn(`using the agent of MUSTER_HTTP, ${nodeName(agent.value)}`);
+  return opened;
 }
 
 interface SearchOutcome {
