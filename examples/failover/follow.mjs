@@ -1,4 +1,5 @@
-// Keeps haproxy's backend `listed` equal to the usable services. It runs in the folder that it shares with haproxy.
+// Keeps haproxy's backend `listed` equal to the usable services, and bars the fixed sites that are in maintenance.
+// It runs in the folder that it shares with haproxy.
 import { lookup } from 'node:dns/promises';
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -13,6 +14,8 @@ const LOOKUP_MS = 500;
 const UNREACHABLE = '255.255.255.255';
 /** These are haproxy's codes for the state of a server, and for the result of its last check. */
 const [DOWN, UP, UNCHECKED, PASSED] = ['0', '2', '1', '15'];
+/** This bit marks a barred server. haproxy calls that `drain`: it sends no requests there, but goes on checking. */
+const DRAINED = 8;
 
 const { SERVICES_URL, TOKEN_FILE, DOMAIN } = process.env;
 if (!(SERVICES_URL && TOKEN_FILE && DOMAIN)) throw new Error('Set SERVICES_URL, TOKEN_FILE and DOMAIN.');
@@ -28,15 +31,33 @@ function serverLine({ id, url }) {
   return `  server ${host} ${name}:${port || 443} sni str(${name}) check-sni ${name} verifyhost ${name}\n`;
 }
 
-async function readBackend() {
+async function askAgent(url) {
   const token = readFileSync(TOKEN_FILE, 'utf8').trim();
   // The error of fetch would quote an invalid token.
   if (!/^[!-~]+$/.test(token)) throw new Error(`${TOKEN_FILE} must have exactly one token`);
-  const headers = { authorization: `Bearer ${token}` };
-  const response = await fetch(SERVICES_URL, { headers, signal: AbortSignal.timeout(2000) });
+  const headers = { accept: 'application/json', authorization: `Bearer ${token}` };
+  const response = await fetch(url, { headers, signal: AbortSignal.timeout(2000) });
   if (response.status !== 200) throw new Error(`${response.status} ${await response.text()}`);
-  const lines = (await response.json()).map(serverLine);
-  return `backend listed\n${[...new Set(lines)].join('')}`;
+  return response;
+}
+
+function hostOf(url) {
+  return URL.parse(url)?.host;
+}
+
+async function readList() {
+  const services = await (await askAgent(SERVICES_URL)).json();
+  return {
+    backend: `backend listed\n${[...new Set(services.map(serverLine))].join('')}`,
+    hosts: services.map(({ url }) => hostOf(url)),
+  };
+}
+
+/** Reads the hosts that are in maintenance. An agent that warns of its memberlist may not know all of them. */
+async function readMaintenance() {
+  const response = await askAgent(new URL('memberlist?service=UNKNOWN', SERVICES_URL));
+  const members = (await response.json()).filter(({ serviceMaintenance }) => serviceMaintenance !== undefined);
+  return { hosts: members.map(({ service }) => hostOf(service.url)), isComplete: !response.headers.has('warning') };
 }
 
 async function askHaproxy(command) {
@@ -58,10 +79,39 @@ async function readState() {
   return `${state.trim()}\n`;
 }
 
-function findServer(state, backend, host) {
+function serversOf(state, backend) {
   const rows = state.split('\n').map((line) => line.split(' '));
-  const row = rows.find((fields) => fields[1] === backend && fields[3] === host);
-  return row && { address: row[4], works: row[5] === UP && row[10] === PASSED };
+  return rows
+    .filter((row) => row[1] === backend)
+    .map((row) => ({
+      host: row[3],
+      address: row[4],
+      works: row[5] === UP && row[10] === PASSED,
+      isBarred: (row[6] & DRAINED) !== 0,
+    }));
+}
+
+function findServer(state, backend, host) {
+  return serversOf(state, backend).find((server) => server.host === host);
+}
+
+/**
+ * Bars the fixed sites in maintenance, but no host that a listed member publishes. Either argument is undefined if it
+ * could not be read. haproxy's state holds the bars, so they outlast such a failure and a restart of either container.
+ */
+async function barFixedSites(list, maintenance) {
+  const state = await readState();
+  const listed = list?.hosts ?? serversOf(state, 'listed').map(({ host }) => host);
+  for (const { host, isBarred } of serversOf(state, 'fixed')) {
+    const published = host.toLowerCase();
+    const isInMaintenance = maintenance?.hosts.includes(published) || (isBarred && !maintenance?.isComplete);
+    const mustBar = isInMaintenance && !listed.includes(published);
+    if (mustBar === isBarred) continue;
+    const refusal = await askHaproxy(`@1 set server fixed/${host} state ${mustBar ? 'drain' : 'ready'}`);
+    if (refusal.trim() !== '') throw new Error(refusal);
+    replaceFile('servers.state', await readState());
+    process.stdout.write(`The fixed site ${host} is ${mustBar ? 'barred during its maintenance' : 'allowed again'}.\n`);
+  }
 }
 
 async function addressOf(name) {
@@ -114,18 +164,22 @@ async function reportStart(acceptsFixed) {
   process.stdout.write('A site has passed its check, so this pod is ready.\n');
 }
 
+function warn(consequence, error) {
+  process.stderr.write(`${consequence}: ${error.cause?.message || error.message}\n`);
+}
+
+const keepList = (error) => warn('haproxy keeps its list', error);
+const keepBars = (error) => warn('haproxy keeps what it knows of maintenance', error);
+
 let applied;
 for (let attempt = 1; ; attempt += 1) {
-  try {
-    const backend = await readBackend();
-    if (backend !== applied) {
-      // After a failure halfway, haproxy may have either list.
-      applied = undefined;
-      await apply(backend);
-      applied = backend;
-    }
-  } catch (error) {
-    process.stderr.write(`haproxy keeps its list: ${error.cause?.message || error.message}\n`);
+  // In this order, a site that leaves the list for its maintenance is barred before haproxy could fall back to it.
+  const list = await readList().catch(keepList);
+  const maintenance = await readMaintenance().catch(keepBars);
+  await barFixedSites(list, maintenance).catch(keepBars);
+  if (list !== undefined && list.backend !== applied) {
+    // After a failure halfway, haproxy may have either list.
+    applied = await apply(list.backend).then(() => list.backend, keepList);
   }
   await delay(1000);
   if (!existsSync('started')) {

@@ -85,7 +85,7 @@ async function startSite(id: string, host: Host, role: string, flags: readonly s
     write(`${id}.yaml`, JSON.stringify({ cluster: { labels: { env: 'prod', role }, ...urls, ...changes } }));
   override({});
   const own = [`--overrides-file=${join(folder, `${id}.yaml`)}`, `--join=${lab.host(1).gossip}`, ...flags];
-  return { host, override, agent: await lab.startUnwatched({ ...host, name: id }, own, withLabDns()) };
+  return { host, server, override, agent: await lab.startUnwatched({ ...host, name: id }, own, withLabDns()) };
 }
 
 function startProxy(PATH: string): void {
@@ -224,6 +224,29 @@ describe.each(haproxyVersions('docs/use/failover-proxy.md'))('haproxy %s', (vers
     expect(await refreshUntil('maintenance', 'eu')).toEqual([]);
     ap.override({});
     expect(await refreshUntil('end of maintenance', 'ap')).toEqual([]);
+  });
+
+  step('failover: while the standby fails, the primary in maintenance gets no request', async () => {
+    ap.override({ serviceMaintenance: 'restore' });
+    await refreshUntil('maintenance', 'eu', () => listed() === 'eu');
+    const { port } = eu.server.address() as AddressInfo;
+    eu.server.close().closeAllConnections();
+    const sites = new Set<unknown>();
+    let refusals = 0;
+    await eventually({
+      what: 'twenty refusals with an empty list',
+      read: async () => {
+        const { statusCode, headers } = await new Visitor(sharedUrl()).request('/app');
+        sites.add(headers['site']);
+        return (refusals += Number(statusCode === 503 && listed() === undefined));
+      },
+      until: (count) => count >= 20 || sites.has('ap'),
+    });
+    expect(sites).not.toContain('ap');
+
+    await once(eu.server.listen(port, lab.network.observer), 'listening');
+    ap.override({});
+    await refreshUntil('end of maintenance', 'ap', () => listed() === 'ap,eu');
   });
 
   step('failover: a third site joins and becomes the primary, which costs no request', async () => {

@@ -64,7 +64,17 @@ async function start(
   dns.answer = [observer];
   if (isFixedSilent) dns.silentNames.add(nameOf('ap'));
   let members: readonly object[] = [];
-  const agent = createServer((_request, response) => response.end(JSON.stringify(members)));
+  const memberlist = { status: 200, headers: {}, inMaintenance: [] as readonly string[], reads: 0 };
+  const agent = createServer(({ url = '' }, response) => {
+    if (!url.startsWith('/memberlist')) return response.end(JSON.stringify(members));
+    memberlist.reads += 1;
+    const closed = memberlist.inMaintenance.map((site) => ({
+      id: `old-${site}`,
+      service: { url: `https://${nameOf(site)}/` },
+      serviceMaintenance: 'restore',
+    }));
+    return response.writeHead(memberlist.status, memberlist.headers).end(JSON.stringify(closed));
+  });
   await once(agent.listen(0, observer), 'listening');
   let log = '';
   context.onTestFailed(() => void process.stderr.write(`${example} ${version}\n${log}`));
@@ -111,7 +121,13 @@ async function start(
     });
   };
   if (example === 'haproxy') cpSync('examples/haproxy/haproxy.cfg', join(cwd, 'haproxy.cfg'));
-  else for (const { command, variables } of failoverContainers()) run(command, variables);
+  const runContainers = () => failoverContainers().map(({ command, variables }) => run(command, variables));
+  let containers = example === 'haproxy' ? [] : runContainers();
+  /** Restarts both containers of examples/failover, which keep their shared folder. */
+  const restart = async (): Promise<void> => {
+    await Promise.all(containers.map(async (child) => child.kill() && once(child, 'exit')));
+    containers = runContainers();
+  };
   await list(first);
   const isReady = () => example === 'haproxy' || existsSync(join(cwd, 'started'));
   await eventually({ what: 'the start', read: isReady, until: Boolean });
@@ -133,7 +149,13 @@ async function start(
       await delay(50, undefined, { signal });
     }
   };
-  return { ...sites, dns, origin, list, request, servesUntil, log: () => log };
+  /** Waits until the follower has acted on the present memberlist, and expects the response that then settles. */
+  const settlesAt = async (expected: object): Promise<void> => {
+    const reads = memberlist.reads + 2;
+    await expect.poll(() => memberlist.reads, { timeout: HANG_MS }).toBeGreaterThanOrEqual(reads);
+    await expect.poll(async () => request(), { timeout: HANG_MS }).toMatchObject(expected);
+  };
+  return { ...sites, dns, origin, memberlist, list, restart, request, servesUntil, settlesAt, log: () => log };
 }
 
 /** Defines the tests of each example, for these versions of haproxy. */
@@ -149,6 +171,8 @@ export function testProxyExamples(versions: Readonly<Record<'failover' | 'haprox
       expect(await proxy.request()).toMatchObject({ status: 200, site: 'eu' });
     },
   );
+
+  describe.each(versions.failover)('examples/failover with haproxy %s: maintenance', testMaintenance);
 
   test.concurrent.for(setups)(
     'examples/%s with haproxy %s: an idle connection and an idle WebSocket outlast a minute',
@@ -171,6 +195,44 @@ export function testProxyExamples(versions: Readonly<Record<'failover' | 'haprox
   // Building a network blocks this process, so the sites of a concurrent test could fail their checks.
   describe.each(setups)('examples/%s with haproxy %s', (example, version) => {
     testSetup(example, version);
+  });
+}
+
+/** The fixed sites are `ap` and `eu`. */
+function testMaintenance(version: string): void {
+  const UNAVAILABLE = { status: 503, cookies: undefined };
+
+  test('a fixed site is barred until its maintenance ends, and only a listed host is exempt', async (context) => {
+    const proxy = await start('failover', version, context);
+    proxy.memberlist.inMaintenance = ['ap'];
+    await proxy.settlesAt({ site: 'ap' });
+    expect(proxy.log()).not.toContain('barred');
+    await proxy.list();
+    await proxy.settlesAt({ site: 'eu' });
+
+    proxy.sick.add('eu');
+    await proxy.settlesAt(UNAVAILABLE);
+    expect(await proxy.request(failoverContainers()[0]?.readyPath)).toMatchObject({ status: 503 });
+    proxy.memberlist.inMaintenance = [];
+    await proxy.settlesAt({ status: 200, site: 'ap' });
+  });
+
+  test('a bar outlasts an incomplete or unreadable memberlist and a restart, until its host is listed', async (context) => {
+    const proxy = await start('failover', version, context, { first: 'us' });
+    await proxy.list();
+    proxy.memberlist.inMaintenance = ['ap'];
+    await proxy.settlesAt({ site: 'eu' });
+    Object.assign(proxy.memberlist, { inMaintenance: [], headers: { warning: '199 - "still joining"' } });
+    await proxy.settlesAt({ site: 'eu' });
+    proxy.memberlist.status = 500;
+    await proxy.settlesAt({ site: 'eu' });
+    await proxy.restart();
+    await proxy.settlesAt({ site: 'eu' });
+
+    await proxy.list('ap');
+    await proxy.settlesAt({ site: 'ap' });
+    await proxy.list();
+    await proxy.settlesAt({ site: 'ap' });
   });
 }
 

@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { listen } from '../../helpers/agent/api-monitor.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 
 // These inputs come from no honest agent. test/network/docs/failover.test.ts runs the follower with real ones, and with
 // haproxy.
 
-/** Runs the follower until its first error, which at the latest is that haproxy does not run. */
+/** Runs the follower until it keeps its list, at the latest because haproxy does not run. */
 async function follow(token: string, urls: readonly string[]) {
   const cwd = mkdtempSync(join(tmpdir(), 'muster-follower-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -19,7 +20,9 @@ async function follow(token: string, urls: readonly string[]) {
   const agent = createServer((_request, response) => response.end(body));
   const env = { SERVICES_URL: (await listen(agent, 'http')).url, TOKEN_FILE: 'token', DOMAIN: 'example.com' };
   const child = spawn(process.execPath, [resolve('examples/failover/follow.mjs')], { cwd, env });
-  const error = String(await once(child.stderr, 'data'));
+  let error = '';
+  child.stderr.on('data', (chunk: Buffer) => (error += String(chunk)));
+  await expect.poll(() => error, { timeout: START_MS }).toContain('haproxy keeps its list');
   child.kill();
   await once(child, 'exit');
   return { cwd, error };
@@ -44,5 +47,6 @@ test('follower: only plain https names below the domain become servers, each onc
 
 test('follower: the error for a malformed token does not show it', async () => {
   const { error } = await follow('secret\nsecret', []);
-  expect(error).toBe('haproxy keeps its list: token must have exactly one token\n');
+  expect(error).toContain('haproxy keeps its list: token must have exactly one token\n');
+  expect(error).not.toContain('secret');
 });
