@@ -125,3 +125,42 @@ tests:
               summary: a has lost contact with all other agents
               description: 'Either its network has failed, or these clusters are down: eu. Check its network and its bootstrap addresses.'
               cluster: us
+
+  - name: an isolated agent that has lost two members blames nobody and hides nothing, and one that has lost one names it
+    interval: 15s
+    input_series:
+      # ap is cut off, and sees itself alive. The primary eu is lost too.
+      - { series: 'muster_isolated{job="muster",mesh="shared",instance="ap"}', values: 1x9 }
+      - { series: 'muster_member_up{job="muster",mesh="shared",instance="ap",member="ap"}', values: 1x9 }
+      - { series: 'muster_member_left{job="muster",mesh="shared",instance="ap",member="ap"}', values: 0x9 }
+      - { series: 'muster_member_up{job="muster",mesh="shared",instance="ap",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="shared",instance="ap",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_up{job="muster",mesh="shared",instance="ap",member="us"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="shared",instance="ap",member="us"}', values: 0x9 }
+      - { series: 'muster_isolated{job="muster",mesh="shared",instance="us"}', values: 0x9 }
+      - { series: 'muster_member_up{job="muster",mesh="shared",instance="us",member="ap"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="shared",instance="us",member="ap"}', values: 0x9 }
+      - { series: 'muster_member_up{job="muster",mesh="shared",instance="us",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="shared",instance="us",member="eu"}', values: 0x9 }
+      # Its own Prometheus scrapes only ap.
+      - { series: 'muster_isolated{job="muster",mesh="own",instance="ap"}', values: 1x9 }
+      - { series: 'muster_member_up{job="muster",mesh="own",instance="ap",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="own",instance="ap",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_up{job="muster",mesh="own",instance="ap",member="us"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="own",instance="ap",member="us"}', values: 0x9 }
+      # Members that are away on purpose are not lost.
+      - { series: 'muster_isolated{job="muster",mesh="two",instance="us"}', values: 1x9 }
+      - { series: 'muster_member_up{job="muster",mesh="two",instance="us",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="two",instance="us",member="eu"}', values: 0x9 }
+      - { series: 'muster_member_up{job="muster",mesh="two",instance="us",member="ap"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="two",instance="us",member="ap"}', values: 1x9 }
+      - { series: 'muster_member_up{job="muster",mesh="two",instance="us",member="sa"}', values: 0x9 }
+      - { series: 'muster_member_left{job="muster",mesh="two",instance="us",member="sa"}', values: 0x9 }
+      - { series: 'muster_member_down_for_maintenance{job="muster",mesh="two",instance="us",member="sa"}', values: 1x9 }
+    promql_expr_test:
+      - expr: count by (mesh, member) (ALERTS{alertname="ClusterAgentDown",alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{mesh="shared",member="ap"}', value: 1 }
+          - { labels: '{mesh="shared",member="eu"}', value: 1 }
+          - { labels: '{mesh="two",member="eu"}', value: 1 }

@@ -88,7 +88,7 @@ async function monitoringPart({ mesh }: Sites, site: Site, generated: string): P
   };
 }
 
-/** The rules expect the label `job="muster"`, and tell several meshes apart by the label `mesh`. */
+/** The rules expect a scrape every 15 s and `job="muster"`, and tell several meshes apart by the label `mesh`. */
 function podMonitor(mesh: string): string {
   const relabelings = [
     { targetLabel: 'job', replacement: 'muster' },
@@ -96,7 +96,7 @@ function podMonitor(mesh: string): string {
   ];
   const spec = {
     selector: { matchLabels: { 'muster.internal/agent': 'true' } },
-    podMetricsEndpoints: [{ port: 'muster-metrics', relabelings }],
+    podMetricsEndpoints: [{ port: 'muster-metrics', interval: '15s', relabelings }],
   };
   return HEADER + entry({ apiVersion: MONITORING_API, kind: 'PodMonitor', metadata: { name: 'muster-agent' }, spec });
 }

@@ -7,8 +7,10 @@ export const OWN_FOLDER = '../test/cluster/lab/own-folder.md';
 export const inOwnFolder = (block: string): string =>
   block.replaceAll('sites/prod-ap', 'apps/web/prod-ap').replaceAll(' --context prod-ap', '');
 
+type Language = 'sh' | 'yaml' | 'hcl' | 'promql';
+
 /** The code blocks in one language below a heading of a page in docs/, in their order. */
-export function codeBlocks(page: string, heading: string, language: 'sh' | 'yaml' | 'hcl'): readonly string[] {
+export function codeBlocks(page: string, heading: string, language: Language): readonly string[] {
   // A heading follows an empty line, unlike the comment that names the file of a block.
   const sections = readFileSync(`docs/${page}`, 'utf8').split(/(?:^|\n\n)##? /);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
@@ -18,7 +20,7 @@ export function codeBlocks(page: string, heading: string, language: 'sh' | 'yaml
 }
 
 /** The one block of {@link codeBlocks} that contains a text. */
-export function codeBlock(page: string, heading: string, language: 'sh' | 'yaml' | 'hcl', containing = ''): string {
+export function codeBlock(page: string, heading: string, language: Language, containing = ''): string {
   const [block, ...others] = codeBlocks(page, heading, language).filter((code) => code.includes(containing));
   if (block === undefined || others.length > 0) {
     throw new Error(`docs/${page} must have exactly one block with "${containing}" below "${heading}"`);

@@ -17,14 +17,11 @@ export async function scrapeSidecars(
   node: Node,
 ): Promise<(query: string, count: number) => Promise<void>> {
   const job = codeBlock('operate/monitoring.md', 'Scrape the metrics', 'yaml', 'scrape_configs');
-  const intervals = 'global: { scrape_interval: 3s, evaluation_interval: 3s }';
-  terminal.write(
-    'prometheus.yaml',
-    `${job.replace('role: pod', `$&, kubeconfig_file: ${node.kubeconfig}`)}${intervals}`,
-  );
+  const faster = (text: string): string => text.replace('interval: 15s', 'interval: 3s');
+  terminal.write('prometheus.yaml', faster(job).replace('role: pod', `$&, kubeconfig_file: ${node.kubeconfig}`));
   terminal.write(
     'muster.rules.yaml',
-    readFileSync('deploy/prometheus/muster.rules.yaml', 'utf8').replaceAll(/^ +for: .*\n/gm, ''),
+    faster(readFileSync('deploy/prometheus/muster.rules.yaml', 'utf8')).replaceAll(/^ +for: .*\n/gm, ''),
   );
   const [port] = await reservePorts(1);
   const [address, inside] = [`127.0.0.1:${port}`, terminal.at(node)];

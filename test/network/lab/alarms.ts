@@ -1,6 +1,6 @@
 /** What would alarm an operator of the sites of invited-sites.ts: their memberlists, alerts and `muster doctor`. */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
 import { MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
@@ -51,11 +51,14 @@ function recentHandshakeFailures(): string {
 
 /** Starts Prometheus with the shipped rules, and returns the function that ends each step. */
 export async function watchAlarms(sites: InvitedSites) {
+  const folder = await sites.lab.agents.directory();
+  const rules = join(folder, 'rules.yaml');
+  writeFileSync(rules, readFileSync(RULES, 'utf8').replace('interval: 15s', `interval: ${INTERVAL_S}s`));
   const request = await startPrometheus(
-    await sites.lab.agents.directory(),
+    folder,
     JSON.stringify({
-      global: { scrape_interval: `${INTERVAL_S}s`, evaluation_interval: `${INTERVAL_S}s` },
-      rule_files: [RULES],
+      global: { scrape_interval: `${INTERVAL_S}s` },
+      rule_files: [rules],
       scrape_configs: [{ job_name: 'muster', file_sd_configs: [{ files: [sites.targets] }] }],
     }),
   );
@@ -63,7 +66,8 @@ export async function watchAlarms(sites: InvitedSites) {
     const { result } = await request<{ result: Sample[] }>(`/api/v1/query?query=${encodeURIComponent(expression)}`);
     return result.map(({ metric }) => labels.flatMap((label) => metric[label] ?? []).join(' ')).toSorted();
   };
-  const all = `ALERTS{alertname!~"${OF_BUSY_MACHINE.join('|')}"}`;
+  // ClusterMaintenanceLasts is pending during every maintenance.
+  const all = `ALERTS{alertname!~"${OF_BUSY_MACHINE.join('|')}|ClusterMaintenanceLasts"}`;
   const alerts = async (expression: string) => query(expression, 'alertname', 'severity', 'member', 'instance');
 
   /**

@@ -302,7 +302,10 @@ describe('the Helm chart of an outbound cluster', () => {
     expect(services).toMatchObject([{ ports: [{ name: 'metrics' }, { name: 'auth' }] }]);
     expect(services[0]).not.toHaveProperty('type');
     expect(find(manifests, 'ServiceMonitor')?.spec).toMatchObject({
-      endpoints: [{ port: 'metrics' }, { port: 'auth' }],
+      endpoints: [
+        { port: 'metrics', interval: '15s' },
+        { port: 'auth', interval: '15s' },
+      ],
     });
     const ports = containersOf(manifests).flatMap((container) => container.ports.map(({ name }) => name));
     expect(ports).toEqual(['metrics', 'http', 'auth']);

@@ -18,7 +18,7 @@ interface Sample {
   readonly value: readonly [number, string];
 }
 
-const PATIENTLY = { timeout: 2 * START_MS, interval: 1_000 };
+const PATIENTLY = { timeout: 3 * START_MS, interval: 1_000 };
 /** The values that the column "Service" maps to words. */
 const SERVICE = { ready: 1, maintenance: 2, notPassed: 3 };
 
@@ -32,7 +32,7 @@ test('Prometheus: a flapping server raises an alert, short certificates do not, 
   const agents = agentsOf(context);
   let startedAt = Number.POSITIVE_INFINITY;
   const server = createServer(({ url }, response) => {
-    const isFailing = performance.now() > startedAt && (performance.now() - startedAt) % 35_000 < 25_000;
+    const isFailing = performance.now() > startedAt && (performance.now() - startedAt) % 40_000 < 20_000;
     response.writeHead(url === '/flaps' && isFailing ? 503 : 200).end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -72,8 +72,8 @@ test('Prometheus: a flapping server raises an alert, short certificates do not, 
 
   startedAt = performance.now();
   await until(service, { steady: SERVICE.ready, flapping: SERVICE.notPassed, paused: SERVICE.maintenance });
-  await until('ALERTS{alertname="ClusterServiceFlaps",alertstate="pending"}', { flapping: 1 });
-  await context.annotate(`pending after ${Math.round((performance.now() - startedAt) / 1_000)} s`);
+  await until('ALERTS{alertname="ClusterServiceFlaps",alertstate="firing"}', { flapping: 1 });
+  await context.annotate(`firing after ${Math.round((performance.now() - startedAt) / 1_000)} s`);
   // The alert sends its reader to this line.
   expect(flapping.log.findLast(({ code }) => code === 'SERVICE_UNKNOWN')?.['problem']).toContain('503');
 

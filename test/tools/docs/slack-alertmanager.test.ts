@@ -8,16 +8,12 @@ import { parse, stringify } from 'yaml';
 import { agentsOf } from '../../helpers/agent/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { startWebhook } from '../../helpers/docs/slack.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
+import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
 
 /** MusterNodeDown, which is the slowest of these alerts, fires after two minutes. */
 const PATIENTLY = { timeout: 150_000 + START_MS, interval: 1_000 };
-
-interface Alert {
-  readonly labels: Readonly<Record<string, string>>;
-}
 
 const RECIPE = readFileSync('examples/slack/alertmanager.yaml', 'utf8');
 
@@ -49,7 +45,7 @@ async function startAlertmanager(context: TestContext, webhookUrl: string, recip
   return address;
 }
 
-test('Alertmanager: a lost uplink gives one message from each side, and none about the working clusters', async (context) => {
+test('Alertmanager: a lost uplink gives one message from each side, and hides no loss of another cluster', async (context) => {
   const webhook = await startWebhook(context);
   const alertmanager = await startAlertmanager(context, webhook.url);
   /**
@@ -62,7 +58,7 @@ test('Alertmanager: a lost uplink gives one message from each side, and none abo
     await startPrometheus(
       await agents.directory(),
       JSON.stringify({
-        global: { scrape_interval: '2s', evaluation_interval: '2s', external_labels: { cluster: ids[0] } },
+        global: { scrape_interval: '2s', evaluation_interval: '2s' },
         rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
         alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
         scrape_configs: [
@@ -70,31 +66,77 @@ test('Alertmanager: a lost uplink gives one message from each side, and none abo
         ],
       }),
     );
-    return all;
+    return [...all, agents] as const;
   };
-  const [[ap, ...beyondAp], [, , beyondEu]] = await Promise.all([side(['ap', 'eu', 'us']), side(['eu', 'us', 'ap'])]);
-  const suspended = [...beyondAp, beyondEu];
+  const [[ap, euBeyondAp, usBeyondAp], [eu, us, apBeyondEu, besideEu]] = await Promise.all([
+    side(['ap', 'eu', 'us']),
+    side(['eu', 'us', 'ap']),
+  ]);
+  const suspended = [euBeyondAp, usBeyondAp, apBeyondEu];
   const lines = (pattern: RegExp): readonly string[] =>
     webhook.messages.flatMap((message) => message.split('\n').filter((line) => pattern.test(line))).toSorted();
-  const inhibited = async (): Promise<readonly string[]> => {
-    const response = await fetch(`http://${alertmanager}/api/v2/alerts?active=false`);
-    const alerts = (await response.json()) as Alert[];
-    return alerts.map(({ labels }) => `${labels['alertname']} ${labels['member']}`).toSorted();
-  };
   const news = [
     `${ap.http} has lost contact with all other agents (cluster ap) (mesh acme)`,
     'ap is down, or its agent is (mesh acme)',
   ];
 
+  // Without a third agent on its side, the loss of us would isolate eu too.
+  await besideEu.start('sa', '--join', eu.gossip);
   for (const agent of suspended) agent.kill('SIGSTOP');
-  await expect.poll(() => lines(/^firing: ap is down/), PATIENTLY).not.toEqual([]);
+  await expect.poll(() => lines(/^firing: /).length, PATIENTLY).toBeGreaterThanOrEqual(news.length);
   expect(lines(/^firing: /)).toEqual(news.map((text) => `firing: ${text}`));
   expect(lines(/muster maintenance start ap/)).toHaveLength(1);
-  expect(await inhibited()).toEqual(['ClusterAgentDown eu', 'ClusterAgentDown us']);
+
+  us.kill('SIGKILL');
+  await expect.poll(() => lines(/^firing: us is down/), PATIENTLY).not.toEqual([]);
+  expect(lines(/^firing: eu is down/)).toEqual([]);
 
   for (const agent of suspended) agent.kill('SIGCONT');
   const resolved = news.map((text) => `resolved: ${text}`);
   await expect.poll(() => lines(/^resolved/), PATIENTLY).toEqual(expect.arrayContaining(resolved));
+});
+
+test('Alertmanager: in a mesh of two, the lost site arrives by its name', async (context) => {
+  const webhook = await startWebhook(context);
+  const alertmanager = await startAlertmanager(context, webhook.url);
+  const agents = agentsOf(context);
+  const [eu, us] = await agents.startPair(['eu', 'us']);
+  await startPrometheus(
+    await agents.directory(),
+    JSON.stringify({
+      global: { scrape_interval: '2s' },
+      rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
+      alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
+      scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [us.http] }] }],
+    }),
+  );
+
+  eu.kill('SIGKILL');
+  for (const text of [`${us.http} has lost contact with all other agents`, 'eu is down, or its agent is'])
+    await expect.poll(() => webhook.messages.join(''), PATIENTLY).toContain(`firing: ${text}`);
+});
+
+test('Alertmanager: a 502 that one cluster sees arrives as the critical alert', async (context) => {
+  const webhook = await startWebhook(context);
+  const alertmanager = await startAlertmanager(context, webhook.url);
+  const agents = agentsOf(context);
+  const ingress = await startIngress(await agents.directory());
+  const eu = await agents.start('eu', ...PATIENT, ...ingress.flags);
+  const us = await agents.start('us', ...PATIENT, '--join', eu.gossip);
+  await startPrometheus(
+    await agents.directory(),
+    JSON.stringify({
+      global: { scrape_interval: '2s' },
+      rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
+      alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
+      scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [us.http] }] }],
+    }),
+  );
+  await expect.poll(() => ingress.origin.tests, PATIENTLY).toBeGreaterThanOrEqual(6);
+
+  ingress.fail('badGateway');
+  await expect.poll(() => webhook.messages.join(''), PATIENTLY).toContain('firing: The service of eu is unreachable');
+  expect(webhook.messages.join('')).not.toContain('fails from one cluster');
 });
 
 test('Alertmanager: a failing site that is then lost is named, and not resolved before it works', async (context) => {
@@ -112,7 +154,7 @@ test('Alertmanager: a failing site that is then lost is named, and not resolved 
   await startPrometheus(
     await agents.directory(),
     JSON.stringify({
-      global: { scrape_interval: '15s', evaluation_interval: '15s' },
+      global: { scrape_interval: '15s' },
       rule_files: [resolve('deploy/prometheus/muster.rules.yaml')],
       alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
       scrape_configs: [{ job_name: 'muster', static_configs: [{ targets: [us.http, ap.http] }] }],

@@ -16,13 +16,13 @@ const SYNC = '--set-json=kubernetes.sync={"controller":"flux","url":"https://eu.
 
 interface Manifest {
   readonly kind: string;
-  readonly spec?: { readonly endpoints?: { relabelings?: readonly object[] }[] };
+  readonly spec?: { readonly endpoints?: { interval?: string }[] };
 }
 
-/** Adds the one difference that the changelog announces: the label `mesh` on each scraped endpoint. */
-function addMeshLabel(manifests: readonly Manifest[]): void {
+/** Adds the one difference that the changelog announces: the interval of each scraped endpoint. */
+function addInterval(manifests: readonly Manifest[]): void {
   for (const endpoint of manifests.find(({ kind }) => kind === 'ServiceMonitor')?.spec?.endpoints ?? [])
-    endpoint.relabelings = [...(endpoint.relabelings ?? []), { targetLabel: 'mesh', replacement: 'acme' }];
+    endpoint.interval = '15s';
 }
 
 function render(chart: string, flags: readonly string[]): readonly Manifest[] {
@@ -55,7 +55,7 @@ describe.for(releasesWith('throwaway-mesh'))(
     )('%s', ([, flags]) => {
       const before = render(join(folder, CHART), flags());
       expect(before.map(({ kind }) => kind)).toContain('Deployment');
-      addMeshLabel(before);
+      addInterval(before);
       expect(render(CHART, flags())).toEqual(before);
     });
   },

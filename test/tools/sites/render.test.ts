@@ -242,7 +242,7 @@ describe('extras', () => {
     const relabelings = [{ replacement: 'muster' }, { targetLabel: 'mesh', replacement: 'acme' }];
     expect(find(extras, 'PodMonitor/muster-agent')).toMatchObject({
       metadata: monitoring,
-      spec: { podMetricsEndpoints: [{ port: 'muster-metrics', relabelings }] },
+      spec: { podMetricsEndpoints: [{ port: 'muster-metrics', interval: '15s', relabelings }] },
     });
     expect(build(folder.at('sites/eu')).map(titleOf).join()).not.toMatch(/failover|Monitor|Rule/);
   });

@@ -10,9 +10,11 @@ spec:
     matchLabels: {{- include "muster.selector" $ | nindent 6 }}
   endpoints:
     - port: metrics
+      interval: 15s
       relabelings: [{ targetLabel: mesh, replacement: {{ $.Values.mesh | default "default" | quote }} }]
     {{- if include "muster.hasAuthServer" $ }}
     - port: auth
+      interval: 15s
       scheme: https
       # The certificate does not name the IP address of the pod.
       tlsConfig: { insecureSkipVerify: true }
