@@ -23,6 +23,7 @@ export function outagesJson(id: string, { since, periods }: Timeline, until: num
     seconds: lengthOf(period, until) / 1_000,
     count: period.count,
     cause: period.cause,
+    ...(period.earlierCauses && { earlierCauses: [...period.earlierCauses] }),
   }));
   return {
     id,
@@ -48,7 +49,7 @@ export function ongoingOutage<Outage extends { readonly kind: string; readonly e
 export function outageLines({ since, outages, notObserved }: MemberOutages) {
   const gaps = notObserved.filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
   const unseen = spansOf(notObserved).filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
-  const lines = [...outages, ...gaps].map(({ kind, start, end, seconds, count, cause }) => {
+  const lines = [...outages, ...gaps].map(({ kind, start, end, seconds, count, cause, earlierCauses }) => {
     const isPartlySeen =
       start === since || (kind !== 'unobserved' && unseen.some((span) => span.end === start || span.start === end));
     const length = `${isPartlySeen ? 'at least ' : ''}${lengthText(seconds * 1_000)}`;
@@ -56,7 +57,7 @@ export function outageLines({ since, outages, notObserved }: MemberOutages) {
       start: Date.parse(start),
       length: `${count > 1 ? `${count} times, ${length} in all` : length}${end === undefined ? ', ongoing' : ''}`,
       name: Object.entries(KIND_NAMES).find(([known]) => known === kind)?.[1] ?? kind,
-      cause,
+      cause: earlierCauses === undefined ? cause : `${cause} (earlier: ${earlierCauses.join('; ')})`,
     };
   });
   return lines.toSorted((a, b) => a.start - b.start);

@@ -15,8 +15,8 @@ export function placeOf(member: SourceMember, seen: Observations = {}): { place:
   const { state, left, unconfirmed, isLocal, lastKnown, decoded } = member;
   const maintenance = decoded.serviceMaintenance;
   if (isListedAsWorking(member)) return { place: 'preferred' };
-  if (!hasCheckedService(member) && state !== 'DEAD') return { place: 'out' };
   if (maintenance !== undefined) return { place: 'out', outage: { kind: 'maintenance', cause: maintenance } };
+  if (!hasCheckedService(member) && state !== 'DEAD') return { place: 'out' };
   if (left) return { place: 'out', outage: { kind: 'stopped', cause: 'its agent was shut down' } };
   if (lastKnown !== undefined) return { place: 'lost', outage: isLocal ? serviceCause(member, seen) : lostCause(seen) };
   if (state === 'DEAD' || unconfirmed === true) return { place: 'out', outage: contactCause(member) };
@@ -33,7 +33,9 @@ function conditionOf(outage: Condition | undefined, evidence: Evidence, viewpoin
   const isCopy = member.isLocal && isLastKnown && isListed;
   const isProbed = target?.responds !== undefined;
   // An outage goes on while this agent cannot observe the member, because nothing suggests that it is back.
-  const ongoing = row.condition?.kind === 'unobserved' ? undefined : row.condition;
+  // A maintenance is not observed but declared, so it lasts exactly while it is in force.
+  const observed = row.condition?.kind === 'failure' || row.condition?.kind === 'stopped' ? row.condition : undefined;
+  const ongoing = outage?.kind === 'maintenance' ? outage : observed;
   if (!isServing) return unobserved('this agent was not part of its mesh');
   if (member.isLocal && !isCopy) return outage ?? (viewpoint.isCutOff ? CUT_OFF : undefined);
   if (isProbed && row.blame === 'member') return outage;
