@@ -85,7 +85,7 @@ export function createEventLog(
         const changed = changes.length === 0 ? {} : { changes: changes.slice(0, MAX_CHANGES).map(shownChange) };
         const level = isMereRenewal(event) && changes.length === 0 ? 'debug' : 'info';
         const told = accountFor(kindOf(event, changes.length > 0), changes, account);
-        return [level, memberChange(event, told), { ...fields, ...told, ...changed }];
+        return [level, memberChange(event, told, changes), { ...fields, ...told, ...changed }];
       }
       case 'handshakeFinished':
         return ['trace', 'handshake finished', { side: event.side, tookMs: event.took }];
@@ -217,12 +217,17 @@ function admit(limiter: LineLimiter, event: GossipEvent, changes: readonly Field
   return 0;
 }
 
-function memberChange(event: Extract<GossipEvent, { kind: 'memberChanged' }>, { unjudged }: Account): string {
+function memberChange(
+  event: Extract<GossipEvent, { kind: 'memberChanged' }>,
+  { unjudged }: Account,
+  changes: readonly FieldChange[],
+): string {
   if (event.to === undefined) return 'member removed';
   if (event.from === undefined) return 'member appeared';
   if (event.isOrphan === true) return 'member changed: no relay leads to it';
   if (unjudged === true) return 'member changed: it is out of contact';
-  return event.left ? 'member left' : 'member changed';
+  const hadLeft = event.from === event.to && changes.some(({ field }) => field === 'serviceMaintenance');
+  return event.left && !hadLeft ? 'member left' : 'member changed';
 }
 
 /**
@@ -231,6 +236,8 @@ function memberChange(event: Extract<GossipEvent, { kind: 'memberChanged' }>, { 
  * recovery.
  */
 function admitVersion(limiter: LineLimiter, id: NodeId, changes: readonly FieldChange[]): number | undefined {
+  // The journal already limits how often a member's maintenance can change, and each change is news.
+  if (changes.some(({ field }) => field === 'serviceMaintenance')) return limiter.admitEach('MEMBER_CHANGED');
   const statuses = changes.filter(
     ({ field }) => field === 'apiServer' || field === 'authServer' || field === 'service',
   );

@@ -20,6 +20,8 @@ export interface ReportedChange {
   readonly id: string;
   /** A {@link JournalKind}. An unknown kind is shown as it is. */
   readonly kind: string;
+  /** The state of the member's agent after the change. */
+  readonly to?: string | undefined;
   readonly address?: string | undefined;
   readonly orphaned?: boolean | undefined;
   readonly lastError?: string | undefined;

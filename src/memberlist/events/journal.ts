@@ -117,10 +117,19 @@ export class Journal {
   /** The number of entries of each member that has any. */
   readonly #counts = new Map<NodeId, number>();
   readonly #lastErrorOf;
+  readonly #admit;
   #seq = 0;
 
-  /** @param self the node's own id */
-  constructor(self: NodeId, lastErrorOf?: (id: NodeId) => string | undefined) {
+  /**
+   * @param self the node's own id
+   * @param admit whether a change of a member is worth reporting
+   */
+  constructor(
+    self: NodeId,
+    lastErrorOf?: (id: NodeId) => string | undefined,
+    admit: (id: NodeId, change: FieldChange) => boolean = () => true,
+  ) {
+    this.#admit = admit;
     this.#self = self;
     this.#lastErrorOf = lastErrorOf;
   }
@@ -134,7 +143,7 @@ export class Journal {
    * Adds an entry if the event changes the membership.
    *
    * @param metadata current metadata of the member in the event; undefined if unknown
-   * @returns the changed fields of the new entry
+   * @returns the changed fields of the new entry, or undefined if all that has changed is not worth reporting
    */
   note(
     event: GossipEvent,
@@ -142,7 +151,7 @@ export class Journal {
     metadata: NodeMetadata | undefined,
     certificateExpiresAt?: UnixMillis,
     account: Account = {},
-  ): readonly FieldChange[] {
+  ): readonly FieldChange[] | undefined {
     if (event.kind === 'memberChanged') {
       const facts = metadata && { address: event.address, metadata, certificateExpiresAt };
       return this.#noteMember(event, at, facts, account);
@@ -153,11 +162,45 @@ export class Journal {
     return [];
   }
 
+  /**
+   * Adds an entry if an administrator's signature has changed the maintenance that is in force. The member's record
+   * stays the same then, and the limit on its versions does not apply.
+   *
+   * @param metadata the member's metadata, with the maintenance that is in force now
+   * @returns the changed fields of the new entry
+   */
+  noteMaintenance(
+    event: MemberChanged,
+    at: UnixMillis,
+    metadata: NodeMetadata,
+    account: Account,
+  ): readonly FieldChange[] {
+    const { id, to: state, version } = event;
+    const before = this.#known.get(id);
+    if (before === undefined || state === undefined) return [];
+    const { serviceMaintenance: _, ...others } = before.facts.metadata;
+    const { serviceMaintenance } = metadata;
+    const facts = { ...before.facts, metadata: { ...others, ...(serviceMaintenance && { serviceMaintenance }) } };
+    this.#known.set(id, { ...before, facts });
+    // The last status that a dead agent has published says nothing of its service now.
+    const changes = fieldChanges(before.facts, facts).filter(
+      ({ field }) => state !== 'DEAD' || field === 'serviceMaintenance',
+    );
+    const told = accountFor('changed', changes, account);
+    if (changes.length > 0) this.#add({ at, kind: 'changed', id, from: state, to: state, ...told, version, changes });
+    return changes;
+  }
+
   noteOutage(entry: OutageEntry, at: UnixMillis): void {
     this.#add({ at, ...entry, changes: [] });
   }
 
-  #noteMember(event: MemberChanged, at: UnixMillis, now: Facts | undefined, account: Account): readonly FieldChange[] {
+  #noteMember(
+    event: MemberChanged,
+    at: UnixMillis,
+    now: Facts | undefined,
+    account: Account,
+  ): readonly FieldChange[] | undefined {
     const { id, from, to, version } = event;
     const before = this.#known.get(id);
     // Skip a routine new version, unless the certificate's expiry has changed, which the gossip core does not see.
@@ -166,15 +209,18 @@ export class Journal {
     const versions = isLate ? 0 : before.versions;
     // Skip the entry if the member has reached its limit for this minute. The skipped changes appear in its next entry.
     if (from === to && versions === MAX_VERSIONS) return [];
+    const all = before === undefined || now === undefined ? [] : fieldChanges(before.facts, now);
+    const changes = all.filter((change) => this.#admit(id, change));
+    const isSilent = from === to && all.length > 0 && changes.length === 0;
     if (to === undefined) this.#known.delete(id);
     else if (now !== undefined) {
       this.#known.set(id, {
         facts: now,
         since: isLate ? at : before.since,
-        versions: versions + (from === to ? 1 : 0),
+        versions: versions + (from === to && !isSilent ? 1 : 0),
       });
     }
-    const changes = before === undefined || now === undefined ? [] : fieldChanges(before.facts, now);
+    if (isSilent) return undefined;
     const kind = kindOf(event, changes.length > 0);
     if (kind === undefined) return [];
     const states = { ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };

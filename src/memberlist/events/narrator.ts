@@ -42,11 +42,6 @@ const PLANNED_ENDS: ReadonlyMap<string | undefined, string> = new Map([
   ['stopped', 'was stopped'],
   ['maintenance', 'was in maintenance'],
 ]);
-/** The words for the end of a trouble without an outage, where "is back" does not fit. */
-const RECOVERIES: ReadonlyMap<Trouble | undefined, string> = new Map([
-  ['SUSPECTED', 'is no longer suspected'],
-  ['MAINTENANCE', 'is out of maintenance'],
-]);
 
 /** How many checksums of signed changes a narrator remembers. Only a few spread through a mesh at one time. */
 const MAX_CHECKSUMS = 16;
@@ -59,6 +54,8 @@ interface Story {
    * history's end event, which has the duration.
    */
   awaitsEnd?: boolean;
+  /** The reason that was reported last, while the trouble is a maintenance. */
+  reason?: string | undefined;
 }
 
 /**
@@ -129,6 +126,9 @@ export function timeOfEvent({ at, end }: Pick<TimedChange, 'at' | 'end'>): Date 
 function lineOf(event: ReportedChange, story: Story): ChangeDescription | undefined {
   if (event.kind === 'outageEnded') return endOfOutage(event, story);
   if (event.kind === 'outageBegan') story.awaitsEnd = true;
+  const maintenance = changeOf(event, 'serviceMaintenance');
+  if (maintenance !== undefined)
+    return maintenance.to ? reasonLine(maintenance, event, story) : endOfMaintenance(event, story);
   const trouble = judgedTrouble(event, story);
   if (trouble !== undefined) return isNews(trouble, event, story) ? begin(trouble, event, story) : otherChanges(event);
   if (story.trouble !== undefined && endsTrouble(event, story.trouble)) return recovery(event, story);
@@ -137,6 +137,31 @@ function lineOf(event: ReportedChange, story: Story): ChangeDescription | undefi
   return story.trouble === undefined
     ? describeChange(event, { icon: 'healthy', text: 'is back' })
     : otherChanges(event);
+}
+
+/** Describes the start of a maintenance, or its new reason. */
+function reasonLine({ from, to }: ReportedField, event: ReportedChange, story: Story): ChangeDescription | undefined {
+  const isKnown = story.trouble === 'MAINTENANCE';
+  if (isKnown && story.reason === to) return otherChanges(event);
+  story.trouble = 'MAINTENANCE';
+  story.reason = to;
+  const { icon, begins } = TROUBLES.MAINTENANCE;
+  const text = from ? 'is still in maintenance, for a new reason' : begins;
+  return describeChange({ ...event, changes: changesBesideTrouble(event) }, { icon, text, cause: to });
+}
+
+/** Describes the end of a maintenance. If the server is back, the line waits for the outage's end and its duration. */
+function endOfMaintenance(event: ReportedChange, story: Story): ChangeDescription | undefined {
+  const trouble = judgedTrouble(event, story);
+  const isBack = trouble === undefined && changeOf(event, 'service')?.to === 'READY';
+  if (isBack && story.awaitsEnd === true) return otherChanges(event);
+  const ended = { ...event, changes: changesBesideTrouble(event) };
+  const text = 'is out of maintenance';
+  // The next outage of a dead member says whether it has failed or stopped.
+  story.trouble = trouble ?? (event.to === 'DEAD' ? 'UNKNOWN' : undefined);
+  if (trouble === undefined) return describeChange(ended, { icon: isBack ? 'healthy' : 'note', text });
+  const { icon, begins } = TROUBLES[trouble];
+  return describeChange(ended, { icon, text: `${text}, but ${begins}`, cause: causeOf(event) });
 }
 
 /** Returns the trouble that an event reports. A member that is out of contact has failed once its outage begins. */
@@ -153,9 +178,7 @@ function troubleIn(event: ReportedChange): Trouble | undefined {
   if (event.kind === 'outageBegan') return TROUBLE_OF_OUTAGE.get(event.outage);
   const ofAgent = TROUBLE_OF_KIND.get(event.kind);
   if (ofAgent !== undefined) return ofAgent;
-  const maintenance = changeOf(event, 'serviceMaintenance');
   const service = changeOf(event, 'service');
-  if (maintenance?.to && !maintenance.from) return 'MAINTENANCE';
   if (service?.to === 'NOT_READY' || service?.to === 'UNREACHABLE') return 'DEGRADED';
   const isWithdrawn = service?.from === 'READY' && service.to === 'UNKNOWN' && changeOf(event, 'serviceUrl')?.to !== '';
   return isWithdrawn || changeOf(event, 'place')?.to === 'last' ? 'UNUSABLE' : undefined;
@@ -179,11 +202,12 @@ function begin(trouble: Trouble, event: ReportedChange, story: Story): ChangeDes
   }
   const { icon, begins: text } = TROUBLES[trouble];
   story.trouble = trouble;
+  story.reason = event.cause;
   return describeChange({ ...event, changes }, { icon, text, cause: causeOf(event) });
 }
 
 function endsTrouble(event: ReportedChange, trouble: Trouble): boolean {
-  if (trouble === 'MAINTENANCE') return event.changes.some(({ field, to }) => field === 'serviceMaintenance' && !to);
+  if (trouble === 'MAINTENANCE') return false;
   const isBackInPlace = event.changes.some(({ field, to }) => field === 'place' && to === undefined);
   const works = changeOf(event, 'service')?.to === 'READY' || isBackInPlace;
   return works || (event.kind === 'returned' && trouble !== 'UNUSABLE' && trouble !== 'DEGRADED');
@@ -191,19 +215,22 @@ function endsTrouble(event: ReportedChange, trouble: Trouble): boolean {
 
 function recovery(event: ReportedChange, story: Story): ChangeDescription | undefined {
   if (story.awaitsEnd === true) return otherChanges(event);
-  const text = RECOVERIES.get(story.trouble) ?? 'is back';
+  const text = story.trouble === 'SUSPECTED' ? 'is no longer suspected' : 'is back';
   story.trouble = undefined;
   return describeChange({ ...event, changes: changesBesideTrouble(event) }, { icon: 'healthy', text });
 }
 
 function endOfOutage(event: ReportedChange, story: Story): ChangeDescription | undefined {
+  const isMaintenance = event.outage === 'maintenance';
+  const wasTold = isMaintenance && story.awaitsEnd === true && story.trouble !== 'MAINTENANCE';
   story.awaitsEnd = false;
   if (story.trouble !== undefined && TROUBLES[story.trouble].outage === event.outage) story.trouble = undefined;
   // Print nothing if another kind of outage follows at once. The member is not back, and the next outage gets its own
-  // line.
-  if (event.next !== undefined) return undefined;
+  // line. Only a maintenance always gets its end.
+  if (isMaintenance ? wasTold : event.next !== undefined) return undefined;
   const text = PLANNED_ENDS.get(event.outage);
-  return describeChange(event, text === undefined ? undefined : { icon: 'healthy', text });
+  const icon = event.next === undefined ? 'healthy' : 'note';
+  return describeChange(event, text === undefined ? undefined : { icon, text });
 }
 
 /** Describes only the other changes in an event, such as a new label, when its main point has already been reported. */
@@ -219,7 +246,7 @@ function changesBesideTrouble({ changes }: ReportedChange): readonly ReportedFie
 function causeOf(event: ReportedChange): string | undefined {
   if (TROUBLE_OF_KIND.has(event.kind)) return event.cause;
   const published = changeOf(event, 'service') ?? changeOf(event, 'place');
-  return changeOf(event, 'serviceMaintenance')?.to || (event.cause ?? published?.cause);
+  return event.cause ?? published?.cause;
 }
 
 function changeOf({ changes }: ReportedChange, name: string): ReportedField | undefined {

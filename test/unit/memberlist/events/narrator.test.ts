@@ -22,6 +22,12 @@ const signed = (id: string, to: string) => ({ ...changed({ field: 'policyHeld', 
 const LABEL = { field: 'label', key: 'env', to: 'new' };
 const CLOSED = changed({ field: 'serviceMaintenance', from: '', to: 'new disks' }, service('READY', 'UNKNOWN'));
 const OPENED = changed({ field: 'serviceMaintenance', from: 'new disks', to: '' }, service('UNKNOWN', 'READY'));
+const reason = (from: string, to: string) => ({ field: 'serviceMaintenance', from, to });
+const STARTED = [CLOSED, began('maintenance', 'new disks')];
+const endedBefore = (next: string, cause: string) => [
+  { ...ended('maintenance', 'new disks'), next },
+  began(next, cause),
+];
 const FAILING = [
   began('failure', 'its URL failed'),
   changed(service('READY', 'UNKNOWN')),
@@ -52,6 +58,39 @@ describe('people get a line for each category, and one when the trouble ends:', 
       'a maintenance',
       [CLOSED, began('maintenance', 'new disks'), OPENED, ended('maintenance', 'new disks')],
       ['us is in maintenance (new disks)', 'us was in maintenance for 45s (new disks)'],
+    ],
+    [
+      'a maintenance with a new reason',
+      [...STARTED, changed(reason('new disks', 'INC-42'))],
+      ['us is in maintenance (new disks)', 'us is still in maintenance, for a new reason (INC-42)'],
+    ],
+    [
+      'a maintenance after which the server fails its check',
+      [
+        ...STARTED,
+        changed(reason('new disks', ''), service('UNKNOWN', 'NOT_READY', '503')),
+        ...endedBefore('failure', '503'),
+      ],
+      ['us is in maintenance (new disks)', 'us is out of maintenance, but is degraded (503)'],
+    ],
+    [
+      'a maintenance after which the URL fails',
+      [...STARTED, OPENED, ...endedBefore('failure', '502')],
+      [
+        'us is in maintenance (new disks)',
+        'us was in maintenance for 45s, and stays out for another reason (new disks)',
+        'us is unusable (502)',
+      ],
+    ],
+    [
+      'a maintenance that ends while the agent is dead',
+      [...STARTED, { ...changed(reason('new disks', '')), to: 'DEAD' }, ...endedBefore('failure', 'no response')],
+      ['us is in maintenance (new disks)', 'us is out of maintenance', 'us has failed (no response)'],
+    ],
+    [
+      'a maintenance of a cluster without a service',
+      [began('maintenance', 'x'), changed(reason('', 'x')), changed(reason('x', '')), ended('maintenance', 'x')],
+      ['us is in maintenance (x)', 'us is out of maintenance'],
     ],
     [
       'a maintenance with all pods stopped',
