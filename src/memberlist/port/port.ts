@@ -41,6 +41,8 @@ export interface MembershipPort {
   history(): readonly JournalEntry[];
   /** Returns the outages of the last `spanMs`, or by default all of them. Only an agent has this method. */
   outages?(spanMs?: number): Observed;
+  /** Returns when a member's maintenance began, if it has one. Only an agent has this method. */
+  maintenanceStart?(id: string): number | undefined;
   /** True while the gossip server listens. */
   listening(): boolean;
   /**

@@ -68,7 +68,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       isLocal: member.isLocal,
       state: shownState(member),
       agent: agentText(member),
-      since: stateLength(member, past, now),
+      since: stateLength(member, port, past, now),
       problems: causesOf(member),
       otherLinks: linkSentences(member.verdict.brokenLinks.filter(isOwnLink)).map(({ text }) => text),
       listed: published.map(({ key, title }) => ({ title, text: member.state[key] ?? 'unknown' })),

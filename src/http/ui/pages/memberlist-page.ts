@@ -49,7 +49,7 @@ export function memberlistPage(
   const past = port.outages?.(DAY_MS);
   const order = services && wrongOrder(services, members, query);
   const head = headline(members, port.status(), query, order !== undefined);
-  const troubles = attention(members, port.status(), past, query, now);
+  const troubles = attention(members, port, past, query, now);
   const needsAttention = troubles.items.length > 0 || troubles.lost !== undefined;
   const isSmall = members.length <= SMALL_MESH;
   const filtered = !isUnfiltered(query) || query.search !== '';

@@ -19,6 +19,21 @@ function isolatedBeside(...others: readonly ReturnType<typeof member>[]) {
   return async (path: string) => text((await getPage(app, path)).body);
 }
 
+test.each([
+  [{}, '1 of 2 clusters healthy', false],
+  [{ serviceUrl: 'https://us.example.com' }, 'No server is usable', true],
+])('beside a cluster without a service, a maintenance with %j gives "%s"', async (more, headline, hasClients) => {
+  const { app, port } = setUp();
+  port.list = [
+    member('prod-eu', { isLocal: true }),
+    member('us', { decoded: { serviceMaintenance: 'new disks', ...more } }),
+  ];
+  const page = text((await getPage(app, MEMBERLIST)).body);
+  expect(page).toContain(headline);
+  expect(page).toContain('in maintenance: new disks');
+  expect(page.includes('no server')).toBe(hasClients);
+});
+
 describe('a cluster that is scaled to zero in maintenance', () => {
   test('is no loss of contact in the headline, and its agent is said not to respond', async () => {
     const page = isolatedBeside(scaledDown());
