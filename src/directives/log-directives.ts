@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import { shortKey } from '../base/metadata.ts';
 import { forLog } from '../base/text.ts';
+import { MAINTENANCE } from './maintenance.ts';
 
 /**
  * The most new directives that are logged one by one. A larger batch, as after a sync or a restart, gets a single
@@ -28,8 +29,14 @@ export function logDirectives(
   checksum: string,
 ): void {
   if (logManyDirectives(logger, holder, added, checksum)) return;
-  for (const directive of added)
-    logger.info(directiveFields(directive, checksum), `the ${holder} received a change signed by an administrator`);
+  for (const directive of added) {
+    // A maintenance has lines of its own, so this one only records which key has signed it.
+    const what =
+      directive.kind === MAINTENANCE
+        ? 'verified the signature of a maintenance or its end'
+        : 'received a change signed by an administrator';
+    logger.info(directiveFields(directive, checksum), `the ${holder} ${what}`);
+  }
 }
 
 /**
