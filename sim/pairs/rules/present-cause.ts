@@ -19,8 +19,10 @@ export const presentCause: Rule = (truth, pod) =>
         truth.is(site, each, 'ingress') &&
         !truth.is(site, each, ...BEFORE_INGRESS) &&
         responds(truth, pod.site, site, each);
+      // After a firewall's 403, a silence has to prove itself anew, one request at a time.
       const isSilent = (each: number): boolean =>
         site !== pod.site &&
+        !truth.is(site, each, 'gate') &&
         truth.is(site, each, 'refused', 'silent', 'nameGone') &&
         !lacksWitness(truth, pod, site, each);
       const isOutdated = truth.always(window, returns503) || truth.always(window, isSilent);
