@@ -18,6 +18,8 @@ const user = fc.constantFrom('dave', 'erin');
 const admin = fc.constantFrom(...ADMINISTRATORS, 'carol' as const);
 const label = sometimes(fc.constantFrom('env=prod', 'env=test', 'env-', 'tier=gold'));
 const keysFrom = sometimes(fc.constantFrom('cluster' as const, 'own file' as const));
+const reason = fc.constantFrom('incident', 'deploy');
+const stopsAt = fc.constantFrom(...Array<undefined>(8).fill(undefined), 1, 2, 3, 4);
 
 /** How often each step is taken, and its arguments. */
 const CHOICES: {
@@ -31,16 +33,19 @@ const CHOICES: {
   install: [6, { id }],
   rollOut: [2, { by, dropsKeys: fc.boolean(), keysFrom }],
   apply: [2, { by, via, isEdited: fc.boolean() }],
-  block: [6, { by, via, user }],
-  unblock: [6, { by, via, user }],
-  revoke: [2, { by, via, id }],
-  readmit: [8, { by, via, id, invitesFirst: fc.boolean() }],
-  remove: [1, { by, via, id }],
-  renew: [3, { by, via }],
-  rotate: [1, { by, via }],
+  block: [6, { by, via, user, stopsAt }],
+  unblock: [6, { by, via, user, stopsAt }],
+  revoke: [2, { by, via, id, stopsAt }],
+  readmit: [8, { by, via, id, invitesFirst: fc.boolean(), stopsAt }],
+  remove: [1, { by, via, id, stopsAt }],
+  startMaintenance: [5, { by, via, id: first, reason, isTyped: rarely, stopsAt }],
+  endMaintenance: [2, { by, via, id: first, stopsAt }],
+  repeat: [24, {}],
+  renew: [3, { by, via, stopsAt }],
+  rotate: [1, { by, via, stopsAt }],
   copyKey: [1, { by }, 'shared key'],
   addAdmin: [2, { by, admin }, 'own keys'],
-  removeAdmin: [2, { by, via, admin }, 'own keys'],
+  removeAdmin: [2, { by, via, admin, stopsAt }, 'own keys'],
   deleteAdmin: [1, { by, admin }, 'own keys'],
   pull: [3, { by }],
   push: [3, { by }],
@@ -54,9 +59,9 @@ const CHOICES: {
 /** A fault needs several related steps, which an even mix rarely has. So a sequence prefers those of one theme. */
 const THEMES: readonly (readonly StepName[])[] = [
   ['invite', 'install', 'renew', 'passTime', 'push'],
-  ['block', 'unblock', 'apply', 'partition', 'heal'],
+  ['block', 'unblock', 'apply', 'startMaintenance', 'endMaintenance', 'partition', 'heal'],
   ['rotate', 'addAdmin', 'removeAdmin', 'deleteAdmin', 'rollOut', 'invite', 'block'],
-  ['revoke', 'readmit', 'remove', 'partition', 'heal'],
+  ['revoke', 'readmit', 'remove', 'startMaintenance', 'partition', 'heal'],
 ];
 
 /** Five, so that each meets each of the four themes. */
@@ -69,9 +74,10 @@ const LAYOUT_CYCLE: readonly Layout[] = [
 ];
 
 /** Leaves out the steps that could only end in a refusal or do nothing. */
-function isWorthTaking({ mesh, pending }: Readonly<Team>, step: Step): boolean {
+function isWorthTaking({ mesh, pending, repeat }: Readonly<Team>, step: Step): boolean {
   const isHeld = (kind: string, name: string): boolean =>
     mesh.clusters.some(({ directives }) => directives.get(kind, name) !== undefined);
+  if (step[0] === 'repeat') return repeat !== undefined;
   if (step[0] === 'install') return pending.has(step[1].id);
   if (step[0] === 'unblock') return isHeld(BLOCK_KIND, step[1].user);
   if (step[0] === 'readmit') return isHeld(REVOCATION, step[1].id) && step[1].id !== step[1].via;

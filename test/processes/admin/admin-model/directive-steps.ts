@@ -1,7 +1,8 @@
-/** The steps that change who is admitted, and the renewal. */
+/** The steps that change who is admitted, the maintenance, and the renewal. */
 import assert from 'node:assert/strict';
 import { BRIEF_MS } from '../../../../src/admin/directives/ask-all.ts';
 import { POLICY_SLOT, policyIn, textOf } from '../../../../src/admin/directives/contents.ts';
+import * as maintenance from '../../../../src/admin/directives/maintenance.ts';
 import { removeCluster } from '../../../../src/admin/directives/remove.ts';
 import { readmitCluster, revokeCluster } from '../../../../src/admin/directives/revoke.ts';
 import { readCa } from '../../../../src/admin/folder/authority.ts';
@@ -9,6 +10,7 @@ import { FIRST_POLICY } from '../../../../src/admin/folder/files.ts';
 import { renewClusters } from '../../../../src/admin/renewal/renew.ts';
 import { DAY_MS } from '../../../../src/base/duration.ts';
 import { BLOCK_KIND } from '../../../../src/directives/block.ts';
+import { MAINTENANCE, maintenanceOf } from '../../../../src/directives/maintenance.ts';
 import { isRevoked, REVOCATION, wasRemoved } from '../../../../src/directives/revocation.ts';
 import { nodeAccess } from '../../../../src/remote/node-access.ts';
 import { applyPolicy } from '../../../../src/sign-in/admin/apply.ts';
@@ -16,10 +18,11 @@ import { blockUser } from '../../../../src/sign-in/admin/block.ts';
 import { unblockUser } from '../../../../src/sign-in/admin/unblock.ts';
 import { parsePolicy } from '../../../../src/sign-in/auth/policy/file.ts';
 import type { Directives } from '../../../../src/store/directive-set.ts';
+import type { Cluster } from './cluster.ts';
 import { isInOrder } from './in-order.ts';
 import { invite } from './invitation-steps.ts';
 import { blockedIn, type Effect } from './ledger.ts';
-import { type Command, runOnMesh } from './operation.ts';
+import { type Command, INTERRUPTED, runOnMesh } from './operation.ts';
 import type { Team } from './team.ts';
 
 type OfUser = Command & { readonly user: string };
@@ -44,7 +47,8 @@ async function change(team: Team, command: Command, effect: Effect, operation: O
   const { ledger, mesh } = team;
   const named = effect.kind === REVOCATION ? { id: effect.name } : {};
   const isRoutine = await mustWork(team, command, named.id);
-  const isRepeated = effect.kind !== REVOCATION && mesh.allKnow(({ directives }) => effect.holds(directives));
+  const isRepeated =
+    ![REVOCATION, MAINTENANCE].includes(effect.kind) && mesh.allKnow(({ directives }) => effect.holds(directives));
   // With --http a command misses a partition that its agent has not noticed, and the model does not wait for that.
   const plain = isRoutine ? mesh.members.find(({ id, isServer }) => id === command.via && !isServer) : undefined;
   const access = plain && nodeAccess({ http: `127.0.0.1:${plain.httpPort}` }, {});
@@ -53,7 +57,8 @@ async function change(team: Team, command: Command, effect: Effect, operation: O
   const start = performance.now();
   const ran = await runOnMesh(team, command, named, routed, ({ directives }) => effect.holds(directives));
   const { result } = ran;
-  if (isRoutine) assert(result.ok || MISTAKES.test(result.error), 'invariant 7: it is refused');
+  if (isRoutine)
+    assert(result.ok || result.error === INTERRUPTED || MISTAKES.test(result.error), 'invariant 7: it is refused');
   // On a busy machine, a cluster may really respond too late.
   if (isRoutine && performance.now() - start < BRIEF_MS) {
     assert.doesNotMatch(ran.warnings, /could not (?:confirm|ask)|may be outdated/, 'invariant 7: it has a doubt');
@@ -67,7 +72,8 @@ async function change(team: Team, command: Command, effect: Effect, operation: O
   const signer = carrier?.signer ?? team.clones[command.by].publicKey;
   // Where invariants 1 and 4 disagree, the refusal of a certificate wins, and the command must say so.
   const yields = result.ok && !result.value.isMet && effect.kind === REVOCATION && ran.warnings.includes('would win');
-  if (result.ok && !yields) ledger.expectUntilReplaced(effect, signer);
+  const isDeclined = effect.kind === MAINTENANCE && result.sent.length === 0;
+  if (result.ok && !yields && !isDeclined) ledger.expectUntilReplaced(effect, signer);
   else if (result.sent.length > 0) ledger.doubt(effect);
   await mesh.settle();
   ledger.noteSigned(result.sent);
@@ -92,13 +98,14 @@ export async function unblock(team: Team, { user: name, ...command }: OfUser): P
 }
 
 /** The certificate that the cluster has must stay refused, whatever follows. */
-async function refuse(team: Team, command: OfCluster, effect: Effect, operation: Operation): Promise<void> {
+async function refuse(team: Team, command: OfCluster, effect: Effect, operation: Operation) {
   const { id } = command;
   const { file } = team.mesh.cluster(id);
   const { result, signer } = await change(team, command, effect, operation);
-  if (!result.ok || result.sent.length === 0 || file === undefined) return;
+  if (!result.ok || result.sent.length === 0 || file === undefined) return result;
   const refusal = clusterEffect(id, 'refused with its old certificate', (held) => isRevoked(held, id, file));
   team.ledger.expectForGood(refusal, signer);
+  return result;
 }
 
 export async function revoke(team: Team, command: OfCluster): Promise<void> {
@@ -120,8 +127,51 @@ export async function remove(team: Team, command: OfCluster): Promise<void> {
   const cluster = team.mesh.cluster(id);
   const effect = clusterEffect(id, 'removed', (held) => wasRemoved(held, id));
   await cluster.stop();
-  await refuse(team, command, effect, async (target, run) => removeCluster(target, { id }, run));
+  const ended = maintenanceEffect(id, undefined);
+  const isInMaintenance = team.mesh.allKnow(({ directives }) => !ended.holds(directives));
+  const result = await refuse(team, command, effect, async (target, run) => removeCluster(target, { id }, run));
+  const end = result.sent.find(({ kind }) => kind === MAINTENANCE);
+  assert(
+    end !== undefined || !(result.ok && isInMaintenance),
+    `invariant 8: ${id} is removed, and stays in maintenance`,
+  );
+  if (end !== undefined && result.ok) team.ledger.expectUntilReplaced(ended, end.signer);
+  else if (end !== undefined) team.ledger.doubt(ended);
   await cluster.uninstall();
+}
+
+function reasonIn(directives: Directives, id: string): string | undefined {
+  return maintenanceOf(directives.get(MAINTENANCE, id));
+}
+
+/** @param reason undefined for the end */
+function maintenanceEffect(name: string, reason: string | undefined): Effect {
+  const what = `${name} is ${reason === undefined ? 'in no maintenance' : `in maintenance for ${reason}`}`;
+  return { kind: MAINTENANCE, name, what, holds: (held) => reasonIn(held, name) === reason };
+}
+
+export async function startMaintenance(team: Team, command: OfCluster & { readonly reason: string }): Promise<void> {
+  const { id, reason, isTyped = false } = command;
+  const hasOther = ({ directives }: Cluster): boolean => (reasonIn(directives, id) ?? reason) !== reason;
+  const [isKnown, mayBeKnown] = [team.mesh.allKnow(hasOther), team.mesh.clusters.some(hasOther)];
+  const { result, questions } = await change(team, command, maintenanceEffect(id, reason), async (target, run) =>
+    maintenance.startMaintenance(target, { id, reason, endCommand: `muster maintenance end ${id}` }, run),
+  );
+  if (result.sent.length > 0) {
+    assert(!isKnown || (isTyped && questions.length > 0), 'invariant 8: it has replaced a maintenance unasked');
+  } else if (result.ok) {
+    assert(
+      mayBeKnown && !isTyped && !result.value.isMet,
+      'invariant 8: it has sent nothing, without a cause or exit 3',
+    );
+  }
+}
+
+export async function endMaintenance(team: Team, command: OfCluster): Promise<void> {
+  const { id } = command;
+  await change(team, command, maintenanceEffect(id, undefined), async (target, run) =>
+    maintenance.endMaintenance(target, { id }, run),
+  );
 }
 
 function textIn(directives: Directives): string {
@@ -169,5 +219,5 @@ export async function renew(team: Team, command: Command): Promise<void> {
     async (target, run) => renewClusters(target, request, run),
     (cluster) => (cluster.viewOf(cluster)?.certificate?.to ?? 0) >= least,
   );
-  assert(result.ok || !isRoutine, 'invariant 7: it is refused');
+  assert(result.ok || result.error === INTERRUPTED || !isRoutine, 'invariant 7: it is refused');
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { shortKey } from '../../../../src/base/metadata.ts';
 import { isRevoked } from '../../../../src/directives/revocation.ts';
-import { supersedes } from '../../../../src/store/directive.ts';
+import { type Directive, supersedes } from '../../../../src/store/directive.ts';
 import { eventually } from '../../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
 import { Cluster, type ClusterKind } from './cluster.ts';
@@ -88,6 +88,18 @@ export class Mesh {
         );
       },
       until: (lags) => lags.length === 0,
+    });
+  }
+
+  /** An interrupted command leaves its change with an auth server, where {@link settle} does not look. */
+  async untilAnyAgentHolds(sent: readonly Directive[]): Promise<void> {
+    const isLacking = (each: Directive): boolean =>
+      this.running.every(({ directives }) => supersedes(each, directives.get(each.kind, each.name)));
+    await eventually({
+      what: 'the auth server has handed the change to its agent',
+      deadlineMs: 4 * HANG_MS,
+      read: () => sent.filter(isLacking).map(({ kind, name }) => `${kind} ${name}`),
+      until: (lacking) => lacking.length === 0,
     });
   }
 

@@ -9,6 +9,9 @@
  * 5. Labels, administrators and clusters that a command does not name stay as they are.
  * 6. An outdated clone acts like a fresh one, or says that it is outdated.
  * 7. A current clone in a healthy mesh is neither refused nor questioned, and a repeated command signs nothing.
+ * 8. Only a person replaces a maintenance that has another reason, and a removal ends it.
+ *
+ * A command may be interrupted, and repeated later.
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

@@ -4,6 +4,7 @@ import type { MeshResult, MeshTarget } from '../../../../src/admin/directives/co
 import type { Outcome } from '../../../../src/admin/directives/publish.ts';
 import type { AdminInvocation } from '../../../../src/admin/invocation.ts';
 import type { Result } from '../../../../src/base/result.ts';
+import { ExplainedError } from '../../../../src/base/text.ts';
 import { recordingInvocation } from '../../../helpers/admin/recording-invocation.ts';
 import type { Clone } from './clone.ts';
 import type { Cluster } from './cluster.ts';
@@ -13,6 +14,10 @@ export interface Command {
   readonly by: Administrator;
   /** `--server`, or `--http` for a cluster that is no server */
   readonly via?: string | undefined;
+  /** Interrupts a command on the mesh when it prints for this time: before it sends, or after any of its changes. */
+  readonly stopsAt?: number | undefined;
+  /** Whether a person runs it without `--yes`, and agrees to each question. */
+  readonly isTyped?: boolean;
 }
 
 /** The cluster and the administrator whose entries in the folder a command may change. */
@@ -29,10 +34,22 @@ export interface Ran<Ended> {
   readonly questions: readonly string[];
 }
 
+export const INTERRUPTED = 'it is interrupted';
+
+function interrupted(invocation: AdminInvocation, stopsAt = Number.POSITIVE_INFINITY): AdminInvocation {
+  let count = 0;
+  const say: AdminInvocation['say'] = (...lines) => {
+    count += 1;
+    if (count >= stopsAt) throw new ExplainedError(INTERRUPTED);
+    invocation.say(...lines);
+  };
+  return { ...invocation, say };
+}
+
 /** Checks invariant 5 for the folder. */
 export async function runOnFolder<Ended extends Result<unknown, string>>(
   team: Team,
-  { by }: Command,
+  { by, isTyped = false }: Command,
   named: Named,
   operation: (clone: Clone, invocation: AdminInvocation) => Promise<Ended>,
 ): Promise<Ran<Ended>> {
@@ -48,7 +65,7 @@ export async function runOnFolder<Ended extends Result<unknown, string>>(
   const invocation = recordingInvocation({
     confirm: async (question) => {
       questions.push(question);
-      return 'unasked';
+      return isTyped ? 'yes' : 'unasked';
     },
   });
   const result = await operation(clone, invocation);
@@ -74,12 +91,13 @@ export async function runOnMesh(
   const members = mesh.members.filter((each) => each.id !== named.id && mesh.isKnownMember(each));
   const target = {
     server: mesh.clusters.find(({ id, isServer }) => isServer && id === command.via)?.id,
-    isConfirmed: true,
+    isConfirmed: command.isTyped !== true,
     timeout: mesh.timeout,
   };
   const ran = await runOnFolder(team, command, named, async ({ folder }, invocation) =>
-    operation({ ...target, folder }, invocation),
+    operation({ ...target, folder }, interrupted(invocation, command.stopsAt)),
   );
+  if (!ran.result.ok && ran.result.error === INTERRUPTED) await mesh.untilAnyAgentHolds(ran.result.sent);
   if (!ran.result.ok) return ran;
   const { isMet, clusters, uncounted } = ran.result.value;
   for (const { id } of clusters.filter(({ state }) => isMet || state === 'current')) {

@@ -73,6 +73,19 @@ export const REGRESSIONS: Readonly<Record<string, readonly [Setup, ...Step[]]>> 
     ['revoke', { by: 'alice', id: 'us' }],
     ['readmit', { by: 'alice', via: 'ap', id: 'us', invitesFirst: false }],
   ],
+  "a pipeline leaves a colleague's maintenance alone, which a person may replace": [
+    'own keys',
+    ['startMaintenance', { by: 'alice', id: 'eu', reason: 'incident' }],
+    ['startMaintenance', { by: 'bob', id: 'eu', reason: 'deploy' }],
+    ['startMaintenance', { by: 'bob', id: 'eu', reason: 'deploy', isTyped: true }],
+    ['endMaintenance', { by: 'alice', id: 'eu' }],
+  ],
+  'a remove that is interrupted and repeated ends the maintenance': [
+    'own keys',
+    ['startMaintenance', { by: 'alice', id: 'ap', reason: 'incident' }],
+    ['remove', { by: 'bob', id: 'ap', stopsAt: 3 }],
+    ['repeat', {}],
+  ],
 };
 
 /** Before each of these steps the clone is current and the mesh healthy. */

@@ -2,7 +2,17 @@
 import assert from 'node:assert/strict';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { DAY_MS } from '../../../../src/base/duration.ts';
-import { apply, block, readmit, remove, renew, revoke, unblock } from './directive-steps.ts';
+import {
+  apply,
+  block,
+  endMaintenance,
+  readmit,
+  remove,
+  renew,
+  revoke,
+  startMaintenance,
+  unblock,
+} from './directive-steps.ts';
 import { install, invite, rollOut } from './invitation-steps.ts';
 import { addAdmin, copyKey, deleteAdmin, removeAdmin, rotate } from './key-steps.ts';
 import type { Command } from './operation.ts';
@@ -57,6 +67,12 @@ async function passTime({ clock }: Team): Promise<void> {
   clock.skip(3 * DAY_MS);
 }
 
+async function repeat(team: Team): Promise<void> {
+  const again = team.repeat;
+  team.repeat = undefined;
+  await again?.();
+}
+
 const ACTIONS = {
   invite,
   install,
@@ -67,6 +83,9 @@ const ACTIONS = {
   revoke,
   readmit,
   remove,
+  startMaintenance,
+  endMaintenance,
+  repeat,
   renew,
   rotate,
   copyKey,
@@ -101,6 +120,9 @@ export async function take<Name extends StepName>(team: Team, step: Step<Name>):
   team.transcript.push(`${formatStep(step as Step)},`);
   team.clock.skip(STEP_MS);
   await actions[step[0]](team, step[1]);
+  const given: Arguments[Name] & object = step[1];
+  if ('stopsAt' in given && given.stopsAt !== undefined)
+    team.repeat = async () => actions[step[0]](team, { ...given, stopsAt: undefined });
   await mesh.settle();
   const isAnyOut = [...admitted, ...mesh.running].some((each) => !mesh.admitted.includes(each));
   if (isAnyOut && step[0] !== 'heal') ledger.dropStranded();

@@ -41,6 +41,8 @@ export class Team {
   readonly pending = new Map<string, ClusterFile>();
   /** The steps so far and their output, for the message of a failure. */
   readonly transcript: string[] = [];
+  /** Runs the last interrupted command again, to its end. */
+  repeat: (() => Promise<void>) | undefined;
   readonly #root: string;
 
   private constructor(setup: Setup, root: string) {
