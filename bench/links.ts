@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { certificateOf, MESH } from '../test/helpers/node/linked-nodes.ts';
+import { certificateOf, MESH } from '../test/helpers/transport/linked-nodes.ts';
 import { makeCa, tlsSettings } from '../test/helpers/platform/certificates.ts';
 import type { Bench, BenchOptions } from './harness/bench.ts';
 import { withoutSettings } from './harness/environment.ts';

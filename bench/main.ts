@@ -130,11 +130,11 @@ const problems = [
     ? ['--rival: serf is not on the PATH: go install github.com/hashicorp/serf/cmd/serf@v0.11.0']
     : []),
   ...(names.includes('fleet') && spawnSync('kubectl', ['version', '--client']).error !== undefined
-    ? ['kubectl is not on the PATH: scripts/install-kubernetes.sh installs it']
+    ? ['kubectl is not on the PATH: scripts/install/kubernetes.sh installs it']
     : []),
   ...(['service', 'standby'].some((name) => names.includes(name)) &&
   spawnSync('/bin/sh', ['-c', 'command -v consul']).status !== 0
-    ? ['consul is not on the PATH: scripts/install-consul.sh installs it']
+    ? ['consul is not on the PATH: scripts/install/consul.sh installs it']
     : []),
   ...(['clusters', 'service', 'standby'].some((name) => names.includes(name)) &&
   spawnSync('nginx', ['-v']).error !== undefined

@@ -1,4 +1,4 @@
-import { reconnectBesideStrangers } from '../test/helpers/node/shared-address.ts';
+import { reconnectBesideStrangers } from '../test/helpers/transport/shared-address.ts';
 import type { Bench } from './harness/bench.ts';
 import type { Figure } from './harness/figure.ts';
 

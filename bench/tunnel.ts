@@ -4,7 +4,7 @@ import { Agent, createServer, get } from 'node:https';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { finished } from 'node:stream/promises';
 import { connect as connectTls } from 'node:tls';
-import { startHaproxy } from '../test/helpers/node/haproxy.ts';
+import { startHaproxy } from '../test/helpers/transport/haproxy.ts';
 import { type Issued, makeCa, makeCertificate } from '../test/helpers/platform/certificates.ts';
 import { addOutbound, type Cluster, openTunnel, startGateways } from '../test/helpers/sign-in/gateway-pair.ts';
 import type { Bench } from './harness/bench.ts';

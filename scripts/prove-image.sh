@@ -65,7 +65,7 @@ npm_settings() {
 # npm may trust its registry through this variable, which the build does not get.
 if [[ $(npm config get cafile) == null && -f ${NODE_EXTRA_CA_CERTS:-} ]]; then export npm_config_cafile=$NODE_EXTRA_CA_CERTS; fi
 
-node_bin=$(scripts/install-node.sh 26 "$work/node26")
+node_bin=$(scripts/install/node.sh 26 "$work/node26")
 make_base "$work/base" "$node_bin"
 (umask 077 && npm_settings >"$work/npmrc")
 authorities=$(npm config get cafile 2>/dev/null)

@@ -82,7 +82,7 @@ finish() {
 }
 trap finish EXIT
 
-ENGINE_COMPOSE=$("$scripts/install-server.sh" docker-compose)/docker-compose
+ENGINE_COMPOSE=$("$scripts/install/server.sh" docker-compose)/docker-compose
 if [[ -z ${IMAGE_ARCHIVE:-} ]]; then
   IMAGE_ARCHIVE=$work/muster.tar
   "$scripts/prove-image.sh" "$IMAGE_ARCHIVE" muster:latest </dev/null >&2

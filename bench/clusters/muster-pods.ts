@@ -2,7 +2,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SERVICES_PATH } from '../../src/memberlist/json/paths.ts';
-import { startHaproxy } from '../../test/helpers/node/haproxy.ts';
+import { startHaproxy } from '../../test/helpers/transport/haproxy.ts';
 import { asInTheImage, issue } from '../mesh/muster.ts';
 import type { MeshNetwork } from './network.ts';
 import { checkUrlAt, type Ingress, type Server, startIngress, startServer } from './nginx.ts';

@@ -13,7 +13,7 @@ const EDITS: Readonly<Record<string, readonly [RegExp, string]>> = {
   'src/sign-in/auth/policy/agent-watch.ts': [/const LOOK_MS ?=/, RARER],
   'src/sign-in/server/known-addresses.ts': [/const LOOK_MS ?= ?\{ ?least:/, RARER],
   // Each check of the API server takes a TLS handshake.
-  'src/agent/api-server/monitor.ts': [/const INTERVAL_MS ?=/, RARER],
+  'src/checks/probes/api-server/monitor.ts': [/const INTERVAL_MS ?=/, RARER],
   // Both poll their files every second, and here none changes.
   'src/platform/files/watch.ts': [/paths\.length ?=== ?0/, 'true'],
   // In a renewal, each auth server writes each of its 64 objects several times.

@@ -3,7 +3,7 @@ import { register } from 'node:module';
 import { type NodeId, nodeId } from '../../src/base/brands.ts';
 import type { GossipEvent } from '../../src/gossip/contract/event.ts';
 import type { MusterNode } from '../../src/node/muster-node.ts';
-import { Turns } from '../../src/node/turns.ts';
+import { Turns } from '../../src/transport/turns.ts';
 import { shareChecks } from './shared-checks.ts';
 
 export type MembersRequest =
@@ -25,7 +25,7 @@ for (const shared of [process, process.stdout]) shared.setMaxListeners(0);
 register('./local-work.ts', import.meta.url);
 // Modules keep the functions that they find when they are loaded.
 shareChecks();
-const { runAgent } = await import('../../src/agent/agent.ts');
+const { runAgent } = await import('../../src/node/agent.ts');
 const { runAuthServer } = await import('../../src/cli/auth-server/run.ts');
 const { BLOCK_KIND } = await import('../../src/directives/block.ts');
 const { NodeEvents } = await import('../../src/node/node-events.ts');

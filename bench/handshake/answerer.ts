@@ -2,7 +2,7 @@ import { type Millis, millis, type Now, nodeId, unixMillis } from '../../src/bas
 import { seededRandom } from '../../src/base/random.ts';
 import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../../src/gossip/contract/config.ts';
 import { GossipCore } from '../../src/gossip/core.ts';
-import { GossipServer } from '../../src/node/grpc/gossip-server.ts';
+import { GossipServer } from '../../src/transport/grpc/gossip-server.ts';
 import type { MemberRecord } from '../../src/store/record.ts';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 

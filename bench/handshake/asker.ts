@@ -3,8 +3,8 @@ import type { Effect } from '../../src/gossip/contract/effect.ts';
 import type { ExchangeId, Input } from '../../src/gossip/contract/input.ts';
 import type { Envelope } from '../../src/gossip/contract/messages.ts';
 import type { GossipCore } from '../../src/gossip/core.ts';
-import { ClientPool } from '../../src/node/grpc/client-pool.ts';
-import { type GossipMethod, gossipService } from '../../src/node/grpc/service.ts';
+import { ClientPool } from '../../src/transport/grpc/client-pool.ts';
+import { type GossipMethod, gossipService } from '../../src/transport/grpc/service.ts';
 import { ANSWERER, newCore, TRAFFIC } from './answerer.ts';
 
 type Call = Extract<Effect, { kind: 'sendHeartbeat' | 'sendDiff' }>;

@@ -1,8 +1,8 @@
 import { type MethodDefinition, Server, ServerCredentials } from '@grpc/grpc-js';
 import { millis } from '../../src/base/brands.ts';
-import { GrpcConnection } from '../../src/node/grpc/connection.ts';
-import { SERVER_OPTIONS } from '../../src/node/grpc/options.ts';
-import { gossipService } from '../../src/node/grpc/service.ts';
+import { GrpcConnection } from '../../src/transport/grpc/connection.ts';
+import { SERVER_OPTIONS } from '../../src/transport/grpc/options.ts';
+import { gossipService } from '../../src/transport/grpc/service.ts';
 import { loadedMethod } from '../harness/contract.ts';
 import { TRAFFIC } from './answerer.ts';
 import type { RecordedCall } from './asker.ts';

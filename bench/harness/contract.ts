@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import protobuf from 'protobufjs';
-import { GOSSIP_SERVICE } from '../../src/node/grpc/service.ts';
+import { GOSSIP_SERVICE } from '../../src/transport/grpc/service.ts';
 
 const FILE = fileURLToPath(new URL('../../proto/gossip.proto', import.meta.url));
 const loaded = loadSync(FILE, { keepCase: true, longs: Number, enums: Number, defaults: true })[GOSSIP_SERVICE];

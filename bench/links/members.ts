@@ -1,7 +1,7 @@
 /** A process that holds several outbound members. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MusterNode } from '../../src/node/muster-node.ts';
-import { MESH } from '../../test/helpers/node/linked-nodes.ts';
+import { MESH } from '../../test/helpers/transport/linked-nodes.ts';
 import { localNode } from '../../test/helpers/node/local-node.ts';
 import type { Issued } from '../../test/helpers/platform/certificates.ts';
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startHaproxy } from '../../test/helpers/node/haproxy.ts';
+import { startHaproxy } from '../../test/helpers/transport/haproxy.ts';
 import type { Place } from './agent.ts';
 
 const EXAMPLE = new URL('../../examples/gateway/haproxy.cfg', import.meta.url);

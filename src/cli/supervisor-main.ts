@@ -1,9 +1,9 @@
 // The entry point of the supervisor, which runs the agent as a child process. Its bundle contains none of the agent's
 // code.
 import { isSea } from 'node:sea';
-import { log } from '../agent/supervisor/output.ts';
-import { supervisorSettings } from '../agent/supervisor/settings.ts';
-import { Supervisor } from '../agent/supervisor/supervisor.ts';
+import { log } from '../node/supervisor/output.ts';
+import { supervisorSettings } from '../node/supervisor/settings.ts';
+import { Supervisor } from '../node/supervisor/supervisor.ts';
 import { withoutSecrets } from '../base/secrets.ts';
 import { rawMessageOf } from '../base/text.ts';
 import { keepHeapSmall } from '../platform/process/heap.ts';

@@ -1,6 +1,6 @@
 import type { GossipConfig } from '../gossip/contract/config.ts';
 import { type EffectiveConfig, isReplica } from '../platform/config/effective.ts';
-import { ownAddressesOf } from './sibling-calls.ts';
+import { ownAddressesOf } from '../transport/sibling-calls.ts';
 
 /**
  * Returns the settings with which the core of a host finds out whether it is a clone (docs/internals/gossip.md, "Cloned

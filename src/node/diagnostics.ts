@@ -6,8 +6,8 @@ import type { NodeFigures } from '../metrics/metrics.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { given } from '../platform/config/read.ts';
 import { validityOf } from '../platform/security/certificate.ts';
-import { relayFiguresOf } from './links/figures.ts';
-import type { MeshTls } from './tls/mesh-tls.ts';
+import { relayFiguresOf } from '../transport/links/figures.ts';
+import type { MeshTls } from '../transport/tls/mesh-tls.ts';
 
 /** Collects the figures that the metrics show of a node. */
 export function figuresOf(

@@ -38,7 +38,7 @@ Examples:
     // Prepare standard output, so that it is no error if the reader of the configuration closes the pipe early.
     if (flags['printConfig'] === true) standardOutput();
     const tracing = await startTracing();
-    const { runAgent } = await import('../../agent/agent.ts');
+    const { runAgent } = await import('../../node/agent.ts');
     process.exitCode = await runAgent(flags, tracing);
   });
 }

@@ -1,7 +1,7 @@
 import { type Finding, problem } from '../../base/finding.ts';
 import { asLines, visible } from '../../base/text.ts';
 import { readmission } from '../../directives/revocation.ts';
-import { replacement } from '../../node/tls/refusals.ts';
+import { replacement } from '../../transport/tls/refusals.ts';
 import { styled } from '../../platform/observability/colors.ts';
 
 /** The checks that are about one thing, unlike those of peers or pods, which have a finding for each. */

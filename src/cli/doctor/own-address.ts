@@ -1,8 +1,8 @@
 import { millis } from '../../base/brands.ts';
 import { type Finding, warning } from '../../base/finding.ts';
-import { GrpcConnection } from '../../node/grpc/connection.ts';
-import { isOfOtherServer } from '../../node/socket/causes.ts';
-import type { MeshTls } from '../../node/tls/mesh-tls.ts';
+import { GrpcConnection } from '../../transport/grpc/connection.ts';
+import { isOfOtherServer } from '../../transport/socket/causes.ts';
+import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { parseHostPort } from '../../platform/net/address.ts';
 

@@ -3,7 +3,7 @@
  * invalid when the cluster's signing key is rotated.
  */
 import { dirname } from 'node:path';
-import { isTokenInvalid, readToken, type Token } from '../../agent/api-server/probe.ts';
+import { isTokenInvalid, readToken, type Token } from '../../checks/probes/api-server/probe.ts';
 import { type Finding, problem, warning } from '../../base/finding.ts';
 import { isRecord, parseJson } from '../../base/json.ts';
 import { DNS_SUBDOMAIN } from '../../base/metadata.ts';

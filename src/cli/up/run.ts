@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runAgent } from '../../agent/agent.ts';
-import { defaultDataFolder } from '../../agent/data-folder.ts';
+import { runAgent } from '../../node/agent.ts';
+import { defaultDataFolder } from '../../state/data-folder.ts';
 import { hasAuthServer, loadAuthConfig } from '../../platform/config/auth.ts';
 import type { Draft } from '../../platform/config/draft.ts';
 import { WAIT_VARIABLE } from '../../platform/config/layer.ts';

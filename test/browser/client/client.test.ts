@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { listen } from '../../helpers/sign-in/auth-servers.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { untilMeshReady } from '../../helpers/sign-in/ready-mesh.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { type Look, TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { startNginx } from '../../helpers/http/web-proxies.ts';
 import { startAppWithSources } from '../../helpers/sign-in/auth-app.ts';

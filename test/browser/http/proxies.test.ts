@@ -3,7 +3,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { withServer } from '../../helpers/general/http-server.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
@@ -122,7 +122,7 @@ test.for([
   const flags = `--http-address=127.0.0.1:${port} --upstream=http://${eu.http} --provider=oidc --email-domain=*
     --oidc-issuer-url=${provider.url} --client-id=proxy --client-secret=secret --redirect-url=${url}/oauth2/callback
     --code-challenge-method=S256 --cookie-secret=${'s'.repeat(32)} --cookie-secure=false --skip-provider-button=${redirects}`;
-  const { stdout: folder } = await run('bash', ['scripts/install-server.sh', 'oauth2-proxy']);
+  const { stdout: folder } = await run('bash', ['scripts/install/server.sh', 'oauth2-proxy']);
   await startListener(port, join(folder.trim(), 'oauth2-proxy'), ...flags.split(/\s+/));
   const tabs = await openPages(url);
   const signIn = async (): Promise<void> => {

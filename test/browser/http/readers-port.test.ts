@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
-import { startHaproxy } from '../../helpers/node/haproxy.ts';
+import { startHaproxy } from '../../helpers/transport/haproxy.ts';
 import { selfSigned } from '../../helpers/platform/certificates.ts';
 
 test("readers' port: one login through a TLS proxy holds at two pods, and the page outlasts its pod", {

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
-import { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { Ingress } from '../lab/ingress.ts';
 import { LAB, Node } from '../lab/node.ts';

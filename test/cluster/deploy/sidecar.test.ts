@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import * as z from 'zod';
 import { EVENTS_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT } from '../../../src/memberlist/json/response-shapes.ts';
-import { AgentProcess, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { exampleCommands } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { procedure } from '../../helpers/general/procedure.ts';

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { inviteBriefly } from '../../helpers/admin/invite-briefly.ts';
-import { AgentProcess, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { INSTALL_PAGE } from '../lab/installation.ts';
 import { codeBlock, commandsOf } from '../lab/manual.ts';

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, assert, beforeAll, beforeEach, expect } from 'vitest';
 import { version } from '../../../src/platform/process/version.ts';
 import { inviteBriefly } from '../../helpers/admin/invite-briefly.ts';
-import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { lastRelease } from '../../helpers/released/release.ts';

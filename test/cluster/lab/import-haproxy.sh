@@ -7,7 +7,7 @@ trap 'rm -rf "$work"' EXIT
 
 storage() { buildah --root "$work/storage" --runroot "$work/runroot" --storage-driver vfs "$@"; }
 name=$(grep -o 'docker.io/.*' examples/failover/proxy.yaml)
-programs=$(scripts/install-haproxy.sh "${name##*:}")
+programs=$(scripts/install/haproxy.sh "${name##*:}")
 cp -R "${programs%/bin}" "$work/root"
 # Like the real image, it has the system's CAs.
 install -D /etc/ssl/certs/ca-certificates.crt "$work/root/usr/lib/ssl/certs/ca-certificates.crt"

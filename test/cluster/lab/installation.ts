@@ -1,4 +1,4 @@
-import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { codeBlock } from './manual.ts';
 import { Node } from './node.ts';

@@ -35,9 +35,9 @@ finish() {
 trap finish EXIT
 
 LAB_TOOLS=$("$lab/install-tools.sh")
-PATH=$("$lab/../../../scripts/install-kubernetes.sh"):$PATH
+PATH=$("$lab/../../../scripts/install/kubernetes.sh"):$PATH
 # import-haproxy.sh cannot download from inside the namespaces. If this fails, only the test that calls it should fail.
-"$lab/../../../scripts/install-haproxy.sh" "$(sed -n 's|.*/haproxy:||p' "$lab/../../../examples/failover/proxy.yaml")" >/dev/null || true
+"$lab/../../../scripts/install/haproxy.sh" "$(sed -n 's|.*/haproxy:||p' "$lab/../../../examples/failover/proxy.yaml")" >/dev/null || true
 export LAB LAB_TOOLS PATH
 "$lab/build-images.sh" "$LAB/images"
 env -u http_proxy -u https_proxy -u HTTP_PROXY -u HTTPS_PROXY \

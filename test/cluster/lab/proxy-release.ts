@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { AgentProcess, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { LAPTOP_ADDRESS, Node } from './node.ts';
 import { DEADLINE_MS, Terminal } from './terminal.ts';

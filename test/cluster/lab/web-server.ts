@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { assert } from 'vitest';
 import { MEMBERLIST_PATH } from '../../../src/memberlist/json/paths.ts';
-import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { codeBlock, inOwnFolder, OWN_FOLDER } from './manual.ts';
 import { editSettings } from './settings.ts';
 import type { Terminal } from './terminal.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
-import { AgentProcess } from '../agent/agent-process.ts';
+import { AgentProcess } from '../node/agent-process.ts';
 import { reservePorts } from '../general/ports.ts';
 import { type ProgramOptions, runMuster } from '../general/program.ts';
 

@@ -1,8 +1,8 @@
 import { onTestFinished } from 'vitest';
 import { createMetrics, type Metrics } from '../../../src/metrics/metrics.ts';
-import type { Clock } from '../../../src/node/clock.ts';
+import type { Clock } from '../../../src/driver/clock.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
-import type { LogLine } from '../agent/agent-process.ts';
+import type { LogLine } from '../node/agent-process.ts';
 import { eventually } from '../general/eventually.ts';
 import { HANG_MS } from '../general/patience.ts';
 import { localNode } from '../node/local-node.ts';

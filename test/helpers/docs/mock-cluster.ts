@@ -9,7 +9,7 @@ import { eventually } from '../general/eventually.ts';
 import { HANG_MS, START_MS } from '../general/patience.ts';
 import { reservePorts } from '../general/ports.ts';
 import { endProcess, exitOf, startMuster } from '../general/program.ts';
-import { Balancer } from '../node/balancer.ts';
+import { Balancer } from '../transport/balancer.ts';
 
 /**
  * In a rollout, a new server fails this many checks, which takes longer than the mesh needs to declare a silent member

@@ -1,8 +1,8 @@
 import { expect, type TestContext } from 'vitest';
-import { type AgentProcess, allHealthy, type MemberJson } from '../agent/agent-process.ts';
-import type { Agents } from '../agent/agents.ts';
+import { type AgentProcess, allHealthy, type MemberJson } from '../node/agent-process.ts';
+import type { Agents } from '../node/agents.ts';
 import { reservePorts } from '../general/ports.ts';
-import { Balancer } from '../node/balancer.ts';
+import { Balancer } from '../transport/balancer.ts';
 
 /** More than the 30 s after which a replica publishes its settings again. */
 export const SETTLED_MS = 60_000;

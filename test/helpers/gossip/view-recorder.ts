@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { AgentProcess, MemberJson } from '../agent/agent-process.ts';
+import type { AgentProcess, MemberJson } from '../node/agent-process.ts';
 
 const POLL_MS = 100;
 

@@ -1,5 +1,5 @@
 import { Agent, get } from 'node:http';
-import { MEMBERLIST } from '../agent/agent-process.ts';
+import { MEMBERLIST } from '../node/agent-process.ts';
 import { WatchSocket } from './watch-socket.ts';
 
 /** Checks the sequence of numbers that a watcher receives: each must be one greater than the previous one. */

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Agents } from '../agent/agents.ts';
+import type { Agents } from '../node/agents.ts';
 import { eventually } from '../general/eventually.ts';
 import { reservePorts } from '../general/ports.ts';
 

@@ -1,6 +1,6 @@
 import { expect, type TestContext } from 'vitest';
-import { agentsOf } from '../agent/agents.ts';
-import { expectSurvival } from '../agent/survival.ts';
+import { agentsOf } from '../node/agents.ts';
+import { expectSurvival } from '../node/survival.ts';
 import { eventually } from '../general/eventually.ts';
 import { HANG_MS } from '../general/patience.ts';
 import { Crowd } from './crowd.ts';

@@ -4,9 +4,9 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
-import type { AgentProcess } from '../agent/agent-process.ts';
-import { agentsOf } from '../agent/agents.ts';
-import type { SidecarMesh } from '../agent/sidecar-mesh.ts';
+import type { AgentProcess } from '../node/agent-process.ts';
+import { agentsOf } from '../node/agents.ts';
+import type { SidecarMesh } from '../node/sidecar-mesh.ts';
 import { eventually } from '../general/eventually.ts';
 import { START_MS } from '../general/patience.ts';
 

@@ -14,7 +14,7 @@ export interface ReleasedObject {
   readonly data?: Strings;
 }
 
-/** What scripts/released-mesh.ts has kept of a release (test/released/README.md). */
+/** What scripts/record-release/mesh.ts has kept of a release (test/released/README.md). */
 export class ReleasedMesh {
   static readonly all: readonly ReleasedMesh[] = releasesWith('throwaway-mesh').map(
     ({ release }) => new ReleasedMesh(release),

@@ -18,7 +18,7 @@ interface StateJson {
   readonly extension: string;
 }
 
-/** What scripts/released-sidecar.ts has kept of a release (test/released/README.md). */
+/** What scripts/record-release/sidecar.ts has kept of a release (test/released/README.md). */
 export class ReleasedSidecar {
   static readonly all: readonly ReleasedSidecar[] = releasesWith('throwaway-sidecar').map(
     ({ release }) => new ReleasedSidecar(release),

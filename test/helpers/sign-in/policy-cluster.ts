@@ -1,9 +1,9 @@
 import { onTestFinished } from 'vitest';
-import { controlPort, directivesPort, judgedListOf } from '../../../src/agent/membership-port.ts';
-import { AgentPolicy } from '../../../src/agent/sign-in/policy.ts';
+import { controlPort, directivesPort, judgedListOf } from '../../../src/node/membership-port.ts';
+import { AgentPolicy } from '../../../src/node/sign-in/policy.ts';
 import { HttpServer } from '../../../src/http/server.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
-import { systemClock } from '../../../src/node/clock.ts';
+import { systemClock } from '../../../src/driver/clock.ts';
 import { MusterNode } from '../../../src/node/muster-node.ts';
 import { loadAuthConfig } from '../../../src/platform/config/auth.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';

@@ -1,10 +1,10 @@
 import { createServer } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { probeService } from '../../../src/agent/service/probe.ts';
+import { probeService } from '../../../src/checks/probes/service/probe.ts';
 import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 const INTERIM = 'HTTP/1.1 102 Processing\r\n\r\n';
 const FINAL = 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n';

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { checkPublicUrl } from '../../../src/cli/doctor/service-url.ts';
 import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 import { info, NOON } from '../../unit/cli/fixture.ts';

@@ -3,7 +3,7 @@ import { connect, createServer as createTcpServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { type MadeCertificate, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 const inDays = (days: number) => new Date(Date.now() + days * DAY_MS);

@@ -4,7 +4,7 @@ import { createServer as createTlsServer } from 'node:https';
 import { createServer as createTcpServer, Socket } from 'node:net';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 

@@ -14,7 +14,7 @@ const FLAGS = '--service-url https://shop.example.com --image own.test/muster --
 const WRITE = `sidecar ap.yaml --workload server.yaml ${FLAGS}`;
 const LIMITS = { cpu: '1', memory: '1Gi' };
 const SLOW_AND_LIMITED = { terminationGracePeriodSeconds: 120, resources: { limits: LIMITS } };
-const OLD_KUBECTL = `$(${resolve('scripts/install-kubernetes.sh')} old-kubectl)/kubectl`;
+const OLD_KUBECTL = `$(${resolve('scripts/install/kubernetes.sh')} old-kubectl)/kubectl`;
 let server: ApiAdmin;
 
 interface Pod {

@@ -15,7 +15,7 @@ beforeAll(async () => {
   server = await sharedApiServer();
   const script = `
     cd ${folder}; muster() { ${resolve('dist/src/cli/main.js')} "$@"; }
-    kubectl apply --server-side --filename "$(${resolve('scripts/install-gateway-api.sh')})"
+    kubectl apply --server-side --filename "$(${resolve('scripts/install/gateway-api.sh')})"
     muster init acme
     muster invite ap --host ap.example.com --output ap.yaml
     muster sidecar ap.yaml --workload ${resolve('deploy/sidecar/sample-server.yaml')} --gateway gateway/main \

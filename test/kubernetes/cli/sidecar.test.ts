@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe.each(['kubectl', `$(${resolve('scripts/install-kubernetes.sh')} old-kubectl)/kubectl`])(
+describe.each(['kubectl', `$(${resolve('scripts/install/kubernetes.sh')} old-kubectl)/kubectl`])(
   'kubectl %#',
   (kubectl) => {
     const build = async () => parseAllDocuments(await run(`${kubectl} kustomize apps/prod`)).map((each) => each.toJS());

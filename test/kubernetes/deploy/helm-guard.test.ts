@@ -145,7 +145,7 @@ describe.each([
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'muster-guard-'));
-    const { stdout } = await run('bash', ['scripts/install-kubernetes.sh', ...install]);
+    const { stdout } = await run('bash', ['scripts/install/kubernetes.sh', ...install]);
     path = `${folder}/bin:${stdout.trim()}:${process.env['PATH']}`;
     await mkdir(join(folder, 'bin'));
     const muster = `#!/bin/sh\nexec "${process.execPath}" "${PROGRAM}" "$@"\n`;

@@ -296,7 +296,7 @@ describe('the post-renderer', () => {
   test.each(['helm3', 'helm4'])(
     '%s: forgetting it removes only the agent, and a rollback restores that',
     async (helm) => {
-      const path = `PATH=$(${resolve('scripts/install-kubernetes.sh')} ${helm}):$PATH`;
+      const path = `PATH=$(${resolve('scripts/install/kubernetes.sh')} ${helm}):$PATH`;
       const renderer = helm === 'helm3' ? 'apps/web/muster/helm/run' : 'muster';
       const follow = async (containing: string) => {
         const block = codeBlock(OWN_FOLDER, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
@@ -338,7 +338,7 @@ describe('the post-renderer', () => {
   test('Helm 3: an upgrade that adds the agent keeps repeated entries', async () => {
     await repeatEntries();
     const stored = await run(`
-      PATH=$(${resolve('scripts/install-kubernetes.sh')} helm3):$PATH
+      PATH=$(${resolve('scripts/install/kubernetes.sh')} helm3):$PATH
       mkdir -p odd/templates; cp web-chart/Chart.yaml odd; cp ${CLUSTER}/server.yaml odd/templates
       helm install web ./odd --namespace odd --create-namespace >&2
       helm upgrade web ./odd --namespace odd --post-renderer apps/web/muster/helm/run --post-renderer-args ${CLUSTER} >&2
@@ -375,7 +375,7 @@ describe('the post-renderer', () => {
     await run('cp -RL web-chart odd; helm plugin install apps/web/muster/helm');
     write('odd/templates/a-hook.yaml', `${hook}---\n${hook}`);
     const created = await run(`
-      PATH=$(${resolve('scripts/install-kubernetes.sh')} ${helm}):$PATH
+      PATH=$(${resolve('scripts/install/kubernetes.sh')} ${helm}):$PATH
       helm template web ./odd -f values.yaml | ${render} | muster preflight - >&2
       helm install web ./odd -f values.yaml --namespace hooks-${helm} --create-namespace \
         --post-renderer ${renderer} --post-renderer-args ${CLUSTER} >&2
@@ -410,7 +410,7 @@ test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {
   edit('Argo CD', OWN_FOLDER);
   // Kustomize downloads no chart that it finds here.
   await run(`mkdir -p ${CLUSTER}/charts/web-chart-1.0.0 && cp -RL web-chart ${CLUSTER}/charts/web-chart-1.0.0`);
-  const helm = `$(${resolve('scripts/install-kubernetes.sh')} helm3)/helm`;
+  const helm = `$(${resolve('scripts/install/kubernetes.sh')} helm3)/helm`;
   expect(await withAgent(`${BUILD} --enable-helm --helm-command "${helm}"`)).toMatchObject([web()]);
 });
 

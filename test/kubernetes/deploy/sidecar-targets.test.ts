@@ -83,7 +83,7 @@ async function targetsOf(jobs: readonly Job[]): Promise<readonly string[]> {
       ],
     })),
   });
-  const programs = (await run(`${resolve('scripts/install-server.sh')} prometheus`)).trim();
+  const programs = (await run(`${resolve('scripts/install/server.sh')} prometheus`)).trim();
   const flags = ['--config.file=prometheus.yaml', `--web.listen-address=${address}`];
   const prometheus = spawn(join(programs, 'prometheus'), flags, { cwd: folder, stdio: 'ignore' });
   const ended = once(prometheus, 'exit');

@@ -5,8 +5,8 @@ import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { editSettings } from '../../cluster/lab/settings.ts';
-import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
-import { Agents } from '../../helpers/agent/agents.ts';
+import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
+import { Agents } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
@@ -168,7 +168,7 @@ step('gateway: Traefik accepts the listeners', async () => {
     ln -s ${resolve('deploy')} .
     ln -s "$KUBECONFIG" kubeconfig
     mkdir readers && echo ${TOKEN} >readers/token
-    kubectl apply --server-side --filename "$(${resolve('scripts/install-gateway-api.sh')})"
+    kubectl apply --server-side --filename "$(${resolve('scripts/install/gateway-api.sh')})"
     for name in gateway shop shop-eu; do kubectl create namespace $name; done
     kubectl create secret tls wildcard-tls --namespace gateway --cert tls.crt --key tls.key
     kubectl wait crd --all --for condition=Established`);
@@ -181,7 +181,7 @@ spec: { controllerName: traefik.io/gateway-controller }
 ${example('gateway')}
 ${example('port-443').replace('name: shop', '$&-eu').replaceAll(/^/gm, '    ')}`);
   traefikLog = startInside(
-    `${(await run(`${resolve('scripts/install-server.sh')} traefik`)).trim()}/traefik`,
+    `${(await run(`${resolve('scripts/install/server.sh')} traefik`)).trim()}/traefik`,
     '--global.checkNewVersion=false',
     '--global.sendAnonymousUsage=false',
     '--providers.kubernetesGateway',

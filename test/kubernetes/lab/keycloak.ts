@@ -35,7 +35,7 @@ export class Keycloak {
 
   /** Installs it if it is missing. It is not {@link ready} yet. */
   static async start(folder: string): Promise<Keycloak> {
-    const { stdout: home } = await promisify(execFile)('bash', ['scripts/install-keycloak.sh']);
+    const { stdout: home } = await promisify(execFile)('bash', ['scripts/install/keycloak.sh']);
     const ca = await makeCa();
     const { cert, key } = await makeCertificate({ issuer: ca, names: [{ type: 7, ip: '127.0.0.1' }] });
     const path = (name: string): string => join(folder, `keycloak-${name}`);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 
 /** Installs Kubernetes and Helm if they are missing, and puts them first on the PATH of the tests. */
 export default function installKubernetes(): void {
-  const folder = execFileSync('bash', ['scripts/install-kubernetes.sh'], {
+  const folder = execFileSync('bash', ['scripts/install/kubernetes.sh'], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   });

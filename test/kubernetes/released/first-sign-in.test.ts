@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { startServer } from '../../helpers/general/server-process.ts';

@@ -281,7 +281,7 @@ describe('impersonation with kubectl', () => {
   });
 
   test("is ignored by Python's client, and Node's sends only the name, as the guide says", async () => {
-    const clients = (await run('bash', ['scripts/install-kubernetes-clients.sh'])).stdout.trim();
+    const clients = (await run('bash', ['scripts/install/kubernetes-clients.sh'])).stdout.trim();
     const env = {
       ...home('bob'),
       // For a Python that is found through a version manager.

@@ -460,7 +460,7 @@ describe('clusters that only dial out, on a laptop that reaches only the gateway
   });
 
   test("Python's client is told by the gateway to use muster proxy", async () => {
-    const clients = (await run('bash', ['scripts/install-kubernetes-clients.sh'])).stdout.trim();
+    const clients = (await run('bash', ['scripts/install/kubernetes-clients.sh'])).stdout.trim();
     const { env } = await signInWithKey('colleague');
     const KUBECONFIG = join(env.HOME, '.kube', 'config');
     // Version 37 takes this setting from `proxy-url` by itself.

@@ -45,7 +45,7 @@ const login = async (more = {}) =>
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'muster-loopback-'));
   cleanUps.push(async () => rm(folder, { recursive: true, force: true }));
-  clients = (await run('bash', ['scripts/install-kubernetes-clients.sh'])).stdout.trim();
+  clients = (await run('bash', ['scripts/install/kubernetes-clients.sh'])).stdout.trim();
   const [gossip = 0, http = 0, auth = 0] = await reservePorts(3);
   company = await startForwardProxy({
     credentials: { user: 'alice', password: 'made-up' },

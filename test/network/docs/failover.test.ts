@@ -157,7 +157,7 @@ describe.each(haproxyVersions('docs/use/failover-proxy.md'))('haproxy %s', (vers
   beforeAll(async () => {
     const path = await pathWithHaproxy(version);
     oauth2Proxy = join(
-      String(execFileSync('bash', ['scripts/install-server.sh', 'oauth2-proxy'])).trim(),
+      String(execFileSync('bash', ['scripts/install/server.sh', 'oauth2-proxy'])).trim(),
       'oauth2-proxy',
     );
     log = '';

@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 
 const [, ROLE] = /`(vault write .*?)`/.exec(readFileSync('docs/operate/certificates.md', 'utf8')) ?? [];
@@ -26,7 +26,7 @@ const ISOLATION = ['--net', '--pid', '--kill-child'];
 
 test("the guide's role in Vault signs its cluster's certificate, and no other cluster's", async (context) => {
   const cwd = await agentsOf(context).directory();
-  const programs = execFileSync('bash', ['scripts/install-server.sh', 'vault'], { encoding: 'utf8' }).trim();
+  const programs = execFileSync('bash', ['scripts/install/server.sh', 'vault'], { encoding: 'utf8' }).trim();
   const env = { PATH: `${programs}:${process.env['PATH']}`, HOME: cwd, VAULT_ADDR: 'http://127.0.0.1:8200' };
   execFileSync('unshare', [...ISOLATION, 'bash', '-ec', SCRIPT], {
     cwd,

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';

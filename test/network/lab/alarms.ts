@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
 import type { InvitedSites } from './invited-sites.ts';

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { TestContext } from 'vitest';
 import { commandsOf } from '../../cluster/lab/manual.ts';
-import { Balancer } from '../../helpers/node/balancer.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 import { ApiServer } from './api-server.ts';
 import { labOf } from './lab.ts';
 import { SidecarWorkload } from './sidecar-workload.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
 import { makeCertificate } from '../../helpers/platform/certificates.ts';
@@ -34,7 +34,7 @@ interface Program {
 }
 
 const run = promisify(execFile);
-const install = async (script: string, what: string) => (await run(`scripts/${script}`, [what])).stdout.trim();
+const install = async (script: string, what: string) => (await run(`scripts/install/${script}`, [what])).stdout.trim();
 
 /** Reads a value from the prose of the guide's section. */
 function fromGuide(pattern: RegExp): string {
@@ -61,7 +61,7 @@ export class KeycloakSites {
   async start(): Promise<void> {
     const { agents, network } = this.lab;
     const sites = [this.primary, this.standby];
-    const keycloak = await install('install-keycloak.sh', 'failover');
+    const keycloak = await install('keycloak.sh', 'failover');
     this.#folder = await agents.directory();
     const dns = await DnsServer.listen(network.observer);
     this.#cleanups.push(() => dns.close());
@@ -129,7 +129,7 @@ export class KeycloakSites {
 
   /** @returns the variables with which psql connects as the administrator */
   async #startDatabase(): Promise<NodeJS.ProcessEnv> {
-    const PATH = `${await install('install-server.sh', 'postgres')}:${process.env['PATH']}`;
+    const PATH = `${await install('server.sh', 'postgres')}:${process.env['PATH']}`;
     const folder = await this.lab.agents.directory();
     const env = { PATH, PGDATA: folder, PGHOST: folder, PGUSER: 'postgres' };
     // PostgreSQL refuses to run as root.

@@ -1,5 +1,5 @@
-import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
-import { Agents } from '../../helpers/agent/agents.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { Agents } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { GOSSIP_PORT, type Host, Network } from './network.ts';

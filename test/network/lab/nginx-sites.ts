@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
-import { Balancer } from '../../helpers/node/balancer.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 import { DnsServer } from './dns.ts';
 import { type Lab, type Lifetime, labOf } from './lab.ts';
 import type { Host } from './network.ts';

@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess, type LogLine } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess, type LogLine } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { type Finished, type ProgramOptions, runMuster } from '../../helpers/general/program.ts';

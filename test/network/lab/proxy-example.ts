@@ -23,7 +23,7 @@ export function haproxyVersions(page: string): readonly string[] {
 
 /** Installs a version of haproxy. @returns a PATH on which it comes first */
 export async function pathWithHaproxy(version: string): Promise<string> {
-  const { stdout } = await promisify(execFile)('scripts/install-haproxy.sh', [version]);
+  const { stdout } = await promisify(execFile)('scripts/install/haproxy.sh', [version]);
   return `${stdout.trim()}:${process.env['PATH']}`;
 }
 

@@ -1,5 +1,5 @@
-import type { AgentProcess, LogLine } from '../../helpers/agent/agent-process.ts';
-import type { Agents } from '../../helpers/agent/agents.ts';
+import type { AgentProcess, LogLine } from '../../helpers/node/agent-process.ts';
+import type { Agents } from '../../helpers/node/agents.ts';
 import type { Sighting, ViewRecorder } from '../../helpers/gossip/view-recorder.ts';
 
 export type Shown = Sighting['state'];

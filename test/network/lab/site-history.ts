@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { EVENTS_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT, OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
-import { MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import type { SitePod } from './site.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
-import { Balancer } from '../../helpers/node/balancer.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 import { makeNodeCertificate, selfSigned } from '../../helpers/platform/certificates.ts';
 import { programOf } from '../../helpers/released/release.ts';
 import { run } from './command.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';

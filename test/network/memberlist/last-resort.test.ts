@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MEMBERS_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
-import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';

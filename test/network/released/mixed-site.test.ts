@@ -8,7 +8,7 @@ import { expect, type TestContext, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { SETTLED_MS } from '../../helpers/gossip/replicas.ts';
-import { Balancer } from '../../helpers/node/balancer.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
 import { untilRequested } from '../lab/default-sites.ts';
 import { keepUp } from '../lab/lengths.ts';

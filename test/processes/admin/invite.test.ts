@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { inviteCluster } from '../../../src/admin/invitation/invite.ts';
 import { parseInviteFlags } from '../../../src/cli/invite/flags.ts';
 import { invokedAt } from '../../helpers/admin/recording-invocation.ts';
-import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { musterThere, Terminal } from '../../helpers/cli/terminal.ts';
 import { eventually } from '../../helpers/general/eventually.ts';

@@ -12,7 +12,7 @@ import { stringify } from 'yaml';
 import { newUserKey } from '../../../src/platform/security/user-key.ts';
 import { selectClusters } from '../../../src/sign-in/login/kubectl/selection.ts';
 import type { Profile } from '../../../src/sign-in/login/profile/profile.ts';
-import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { MESH } from '../../helpers/directives/policy-author.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';

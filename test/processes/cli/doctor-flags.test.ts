@@ -1,8 +1,8 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
 import { newUserKey } from '../../../src/platform/security/user-key.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
 

@@ -1,8 +1,8 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';

@@ -5,7 +5,7 @@ import { checkSiblings } from '../../../src/cli/doctor/siblings.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
-import { openMeshTls } from '../../helpers/node/mesh-tls.ts';
+import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { configOf } from '../../unit/platform/config/inputs.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
 

@@ -1,6 +1,6 @@
 import { test } from 'vitest';
-import { Agents } from '../../helpers/agent/agents.ts';
-import { MEASURABLE } from '../../helpers/agent/measurable.ts';
+import { Agents } from '../../helpers/node/agents.ts';
+import { MEASURABLE } from '../../helpers/node/measurable.ts';
 import { fuzzHttp } from '../../helpers/http/http-fuzz.ts';
 
 test('20,000 random and hostile requests do no harm', async (context) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createClient, listServices, watchServices } from '../../../src/client/index.ts';
 import { idsAt, PATIENTLY, servingMesh } from '../../helpers/admin/serving-mesh.ts';
-import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { runMuster } from '../../helpers/general/program.ts';
 import { textOf } from '../../unit/http/html.ts';
 

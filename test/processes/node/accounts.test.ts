@@ -4,9 +4,9 @@ import { agentWording } from '../../../src/memberlist/events/log-wording.ts';
 import { EVENTS_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT, OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
 import { prettyLine } from '../../../src/platform/observability/pretty-log.ts';
-import { type AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
-import { SidecarMesh } from '../../helpers/agent/sidecar-mesh.ts';
+import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { runOnTerminal } from '../../helpers/cli/in-process.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { FAST, HANG_MS } from '../../helpers/general/patience.ts';
 

@@ -1,8 +1,8 @@
 // @module-tag alone
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { type AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { lastCores } from '../../helpers/general/cores.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';

@@ -8,8 +8,8 @@ import { describe, expect, onTestFinished, type TestContext, test } from 'vitest
 import { parse, stringify } from 'yaml';
 import { Profiles } from '../../../src/sign-in/login/profile/profile.ts';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';

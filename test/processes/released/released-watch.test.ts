@@ -2,8 +2,8 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { AgentProcess } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { releasesWith } from '../../helpers/released/saved-files.ts';
 

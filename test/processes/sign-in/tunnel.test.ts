@@ -3,7 +3,7 @@ import { Agent, createServer as createHttpsServer } from 'node:https';
 import { createServer } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
-import { MEMORY_CAP_MIB } from '../../helpers/agent/survival.ts';
+import { MEMORY_CAP_MIB } from '../../helpers/node/survival.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { MetricsText } from '../../helpers/platform/metrics-text.ts';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess } from '../../helpers/agent/agent-process.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';

@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { stringify } from 'yaml';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { FakeAgent } from '../../helpers/cli/fake-agent.ts';
 import { FakeHub, HUB_TOKEN } from '../../helpers/cli/fake-hub.ts';
 import { musterThere, Terminal } from '../../helpers/cli/terminal.ts';

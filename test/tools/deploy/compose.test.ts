@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect } from 'vitest';
-import type { MemberJson } from '../../helpers/agent/agent-process.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { MEMBERLIST } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
 import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';

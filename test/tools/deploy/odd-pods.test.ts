@@ -156,7 +156,7 @@ describe.each([
   ['kubectl 1.29', ['old-kubectl']],
   ['the current kubectl', []],
 ])('%s', (_name, install) => {
-  const programs = execFileSync('bash', ['scripts/install-kubernetes.sh', ...install], { encoding: 'utf8' }).trim();
+  const programs = execFileSync('bash', ['scripts/install/kubernetes.sh', ...install], { encoding: 'utf8' }).trim();
   beforeEach(() => {
     vi.stubEnv('PATH', `${programs}:${process.env['PATH']}`);
     return () => void vi.unstubAllEnvs();

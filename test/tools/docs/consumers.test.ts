@@ -9,7 +9,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { BUILD_MS, CONSUMERS, Example, Examples } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';

@@ -15,7 +15,7 @@ const run = promisify(execFile);
 const AS_USER = ['--user', '--map-user=1'];
 
 test("failover guide: a site that is lost inside a transaction does not block the standby's update", async () => {
-  const programs = (await run('scripts/install-server.sh', ['postgres'])).stdout.trim();
+  const programs = (await run('scripts/install/server.sh', ['postgres'])).stdout.trim();
   const folder = mkdtempSync(join(tmpdir(), 'muster-pg-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const env = { PATH: `${programs}:${process.env['PATH']}`, PGDATA: folder, PGHOST: folder, PGUSER: 'postgres' };

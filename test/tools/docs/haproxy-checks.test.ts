@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { responseOf } from '../../helpers/general/http-messages.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';

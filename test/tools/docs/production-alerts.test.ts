@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { RULES_FILE } from '../../../scripts/alerts-table.ts';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 interface Rule {
   readonly alert?: string;

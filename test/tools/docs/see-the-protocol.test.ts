@@ -37,7 +37,7 @@ function rowsOf(pattern: RegExp): readonly (readonly string[])[] {
 }
 
 test('grpcurl joins an agent by a handshake, sees its version rise, and curl gets both formats', async () => {
-  const grpcurl = (await run('scripts/install-server.sh', ['grpcurl'])).stdout.trim();
+  const grpcurl = (await run('scripts/install/server.sh', ['grpcurl'])).stdout.trim();
   const free = await reservePorts(3);
   const moved = (text: string): string =>
     text.replaceAll(/(?<=127\.0\.0\.1:)\d+/g, (port) => String(free[['7946', '7947', '8080'].indexOf(port)]));

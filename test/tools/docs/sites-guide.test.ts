@@ -128,7 +128,7 @@ test('Argo CD: the folder that joins the chart and the site has the agent', () =
   // Kustomize downloads no chart that it finds here.
   const charts = 'argo/prod-ap/charts/web-chart-1.0.0';
   run(`sed -i '/^workload:/d' sites.yaml; mkdir -p ${charts}; cp -RL web-chart ${charts}`);
-  const helm = execFileSync('scripts/install-kubernetes.sh', ['helm3'], { encoding: 'utf8' }).trim();
+  const helm = execFileSync('scripts/install/kubernetes.sh', ['helm3'], { encoding: 'utf8' }).trim();
   expect(built(`argo/prod-ap --enable-helm --helm-command ${helm}/helm`)).toContain('name: muster-settings');
 });
 

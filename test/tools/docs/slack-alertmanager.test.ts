@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { startWebhook } from '../../helpers/docs/slack.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';

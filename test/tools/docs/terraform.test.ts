@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { GuidePage } from '../../kubernetes/lab/guide-page.ts';
@@ -19,7 +19,7 @@ const PROVIDER = 'terraform {\n required_providers { http = { source = "registry
 const run = promisify(execFile);
 
 test('Terraform destroys nothing when a cluster leaves the list', { timeout: 20 * HANG_MS }, async (context) => {
-  const tools = (await run('bash', ['scripts/install-opentofu.sh'])).stdout.trim();
+  const tools = (await run('bash', ['scripts/install/opentofu.sh'])).stdout.trim();
   const agents = agentsOf(context);
   const cwd = await agents.directory();
   const member = async (id: string, env: string, ...flags: readonly string[]) =>

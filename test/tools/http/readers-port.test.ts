@@ -2,15 +2,15 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
-import { startSupervised, untilMatch } from '../../helpers/agent/supervised.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
+import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 import { BUILD_MS, CONSUMERS, Examples } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { runMuster, startMuster } from '../../helpers/general/program.ts';
 import { bearer, startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
-import { Balancer } from '../../helpers/node/balancer.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 
 const order = async (origin: string) => {
   const response = await fetch(`${origin}/api/v1alpha1/services?prefer=role=primary`, {

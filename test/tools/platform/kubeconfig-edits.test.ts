@@ -13,7 +13,7 @@ import { ok } from '../../../src/base/result.ts';
 import { whileLocked } from '../../../src/platform/files/lock.ts';
 import { KubeconfigFiles } from '../../../src/platform/kubernetes/kubeconfig/files.ts';
 import { writeContexts } from '../../../src/sign-in/login/profile/contexts.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { SEED } from '../../helpers/general/seed.ts';
 import { selfSigned } from '../../helpers/platform/certificates.ts';
@@ -126,7 +126,7 @@ test('kubectl works with an older Node.js first on the PATH, also with a kubecon
   const folder = await agentsOf(context).directory();
   const [tools, current, next] = [join(folder, 'tools'), join(folder, 'current'), join(folder, 'next')];
   for (const each of [tools, current, next]) await mkdir(each);
-  const older = (await run('scripts/install-node.sh', ['24', join(folder, 'older')])).stdout.trim();
+  const older = (await run('scripts/install/node.sh', ['24', join(folder, 'older')])).stdout.trim();
   await symlink((await run('sh', ['-c', 'command -v kubectl'])).stdout.trim(), join(tools, 'kubectl'));
   await symlink(resolve('dist/src/cli/main.js'), join(tools, 'muster'));
   await cp(process.execPath, join(current, 'node'));

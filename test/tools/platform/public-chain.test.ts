@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { expiresSoon } from '../../../src/platform/net/public-certificate.ts';
 import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
-import { listen } from '../../helpers/agent/api-monitor.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { fileWith } from '../../helpers/platform/saved-as.ts';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };

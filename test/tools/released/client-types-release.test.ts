@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { API, flattenDiagnosticMessage, ModuleKind, type RawCompilerOptions, ScriptTarget } from 'typescript/sync';
 import { expect, type TestContext, test } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
 
 const OPTIONS: RawCompilerOptions = {

@@ -4,8 +4,8 @@ import { DIRECTIVES_PATH, HELD_DIRECTIVES } from '../../../src/directives/api.ts
 import { directiveJson } from '../../../src/directives/json.ts';
 import * as reader from '../../../src/wire/decode.ts';
 import * as writer from '../../../src/wire/encode.ts';
-import { AgentProcess, allHealthy } from '../../helpers/agent/agent-process.ts';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { DAY_MS, TestAuthority } from '../../helpers/directives/renewed-certificates.ts';
 import { eventually } from '../../helpers/general/eventually.ts';

@@ -4,7 +4,7 @@ import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { ReleasedSidecar } from '../../helpers/released/released-sidecar.ts';
 
 // Users' patches select objects by name, and JSON patches count the positions in lists. So the components may only

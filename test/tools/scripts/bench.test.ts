@@ -76,7 +76,7 @@ test("a soak logs in at the readers' port, and reports the live heap", async () 
 });
 
 async function besideConsulAndRival(...args: readonly string[]): Promise<string> {
-  const { stdout: tools } = await run('bash', ['scripts/install-consul.sh']);
+  const { stdout: tools } = await run('bash', ['scripts/install/consul.sh']);
   const env = { ...process.env, PATH: `${tools.trim()}:${process.env['PATH']}` };
   const command = [...BENCH, ...args, '--runs', '1', '--rival', 'dist/src/cli/main.js'];
   return (await run(process.execPath, command, { env })).stdout;
@@ -116,7 +116,7 @@ test('the agent of the HTTP benchmark lists its members, all at an address on lo
 });
 
 test('the fleet benchmark runs each of its commands with effect', async () => {
-  const { stdout: tools } = await run('bash', ['scripts/install-kubernetes.sh']);
+  const { stdout: tools } = await run('bash', ['scripts/install/kubernetes.sh']);
   const env = { ...process.env, PATH: `${tools.trim()}:${process.env['PATH']}` };
   const fleet = ['fleet', '--nodes', '1', '--runs', '1', '--settle', '1', '--interval', '3000'];
   const { stdout } = await run(process.execPath, [...BENCH, ...fleet], { env });

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { agentsOf } from '../../helpers/agent/agents.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { buildRelease } from '../../helpers/released/release.ts';
 
 test('buildRelease: of several callers only one builds, also after a killed one has left its lock', async (context) => {

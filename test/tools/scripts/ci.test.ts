@@ -67,7 +67,7 @@ test('the steps of CI have every test file in one project, also a file in a new 
 });
 
 test('the gate fails if a file that it names is missing', () => {
-  const missing = 'test/processes/agent/service.test.ts';
+  const missing = 'test/processes/checks/service.test.ts';
   expect(ci(checkoutWith(TEST_FILES.filter((name) => name !== missing)))).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(`The gate names ${missing}, which does not exist`),

@@ -55,7 +55,7 @@ beforeEach(async () => {
 
 async function installNode(version: string): Promise<string> {
   const folder = join(work, `node-${version}`);
-  const { stdout } = await run('scripts/install-node.sh', [version, folder], { timeout: INSTALL_MS });
+  const { stdout } = await run('scripts/install/node.sh', [version, folder], { timeout: INSTALL_MS });
   return join(stdout.trim(), 'node');
 }
 

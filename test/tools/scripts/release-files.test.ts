@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { startSupervised, untilMatch } from '../../helpers/agent/supervised.ts';
+import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 
 const IMAGE = 'registry.example.com/acme/muster';
 const SCRIPT = 'scripts/release-files.mjs';
@@ -21,7 +21,7 @@ describe('the files of a release', () => {
   let written: readonly string[] = [];
 
   beforeAll(() => {
-    tools = execFileSync('bash', ['scripts/install-kubernetes.sh'], { encoding: 'utf8' }).trim();
+    tools = execFileSync('bash', ['scripts/install/kubernetes.sh'], { encoding: 'utf8' }).trim();
     const env = { ...process.env, PATH: `${tools}:${process.env['PATH']}` };
     execFileSync(process.execPath, [SCRIPT, `v${version}`, IMAGE, folder], { env, stdio: 'pipe' });
     written = readdirSync(folder);

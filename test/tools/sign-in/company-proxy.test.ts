@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { unixMillis } from '../../../src/base/brands.ts';
 import { addressOf } from '../../../src/platform/net/address.ts';
 import { sendRequest } from '../../../src/platform/net/http-client.ts';
-import { allHealthy, type MemberJson } from '../../helpers/agent/agent-process.ts';
+import { allHealthy, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
 import { exitOf, type ProgramOptions, runMuster, startMuster } from '../../helpers/general/program.ts';

@@ -2,7 +2,7 @@ import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 
 it('string-width, which takes long to load, is imported neither by muster members nor by a server', async () => {
-  const servers = ['src/cli/main.ts', 'src/agent/agent.ts', 'src/cli/up/run.ts', 'src/cli/auth-server/run.ts'];
+  const servers = ['src/cli/main.ts', 'src/node/agent.ts', 'src/cli/up/run.ts', 'src/cli/auth-server/run.ts'];
   const members = 'src/cli/members/members.ts';
   const { metafile } = await build({
     entryPoints: [...servers, members],

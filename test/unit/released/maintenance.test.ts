@@ -2,12 +2,12 @@ import { copyFileSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
-import { decodeHistory } from '../../../src/agent/history/stored-history.ts';
+import { decodeHistory } from '../../../src/state/history/stored-history.ts';
 import { nodeId } from '../../../src/base/brands.ts';
 import { maintenancesOf } from '../../../src/directives/maintenance.ts';
 import { verifyDirective } from '../../../src/directives/signature.ts';
 import { outagesJson } from '../../../src/memberlist/json/outage-text.ts';
-import { readSnapshot } from '../../../src/node/snapshot/snapshot.ts';
+import { readSnapshot } from '../../../src/state/snapshot/snapshot.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
 import { releasesWith } from '../../helpers/released/saved-files.ts';
 

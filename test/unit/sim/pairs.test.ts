@@ -8,7 +8,7 @@ import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
 import { Round } from '../../../src/memberlist/services/urls/round.ts';
 import { Target } from '../../../src/memberlist/services/urls/target.ts';
 import { UrlHealth } from '../../../src/memberlist/services/urls/url-health.ts';
-import { FailureCause } from '../../../src/pod/failure-cause.ts';
+import { FailureCause } from '../../../src/checks/pod/failure-cause.ts';
 import { both, replaced } from '../../helpers/sim/sabotage/sabotage.ts';
 
 const SEED = Number(process.env['FUZZ_SEED'] ?? 1);

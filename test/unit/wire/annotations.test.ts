@@ -1,7 +1,7 @@
 import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { OwnMetadata } from '../../../src/node/own-metadata.ts';
+import { OwnMetadata } from '../../../src/driver/own-metadata.ts';
 import { decodeMetadata, encodeMetadata, validMetadataOf } from '../../../src/wire/metadata.ts';
 import { METADATA_RULES } from '../../../src/wire/replica-metadata.ts';
 import { notesOf, withReplicaNotes } from '../../../src/wire/replica-notes.ts';

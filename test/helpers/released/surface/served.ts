@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
-import { MEMBERLIST } from '../../agent/agent-process.ts';
+import { MEMBERLIST } from '../../node/agent-process.ts';
 import { eventually } from '../../general/eventually.ts';
 import { closedAddress } from '../../general/ports.ts';
 import { kubeconfigFor, startServer } from '../../general/server-process.ts';

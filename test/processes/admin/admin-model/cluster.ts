@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { openAgent } from '../../../../src/agent/agent.ts';
+import { openAgent } from '../../../../src/node/agent.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { createMetrics } from '../../../../src/metrics/metrics.ts';
 import { MusterNode } from '../../../../src/node/muster-node.ts';

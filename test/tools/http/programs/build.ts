@@ -34,7 +34,7 @@ export async function buildPrograms(folder: string): Promise<Programs> {
   const env = { ...process.env, TOKEN, NO_PROXY: '127.0.0.1', no_proxy: '127.0.0.1' };
   const run = async (file: string, args: readonly string[], more: object = {}): Promise<string> =>
     (await promisify(execFile)(file, args, { env: { ...env, ...more }, maxBuffer: 1 << 26 })).stdout;
-  const tools = (await run('scripts/install-client-tools.sh', [])).trim();
+  const tools = (await run('scripts/install/client-tools.sh', [])).trim();
   await cp(import.meta.dirname, folder, { recursive: true });
 
   const configs = Object.entries(GENERATORS).map(async ([output, settings], index) => {

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { versionIn } from '../../../../src/agent/api-server/version.ts';
+import { versionIn } from '../../../../src/checks/probes/api-server/version.ts';
 import { demoClusters } from '../../../../src/cli/demo/clusters.ts';
 import { startServers } from '../../../../src/cli/demo/servers.ts';
 

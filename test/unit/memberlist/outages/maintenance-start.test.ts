@@ -1,5 +1,5 @@
 import { assert, expect, test } from 'vitest';
-import { decodeHistory, encodeHistory } from '../../../../src/agent/history/stored-history.ts';
+import { decodeHistory, encodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { maintenanceStart } from '../../../../src/memberlist/outages/maintenance-start.ts';
 import { NOON } from '../../http/members.ts';

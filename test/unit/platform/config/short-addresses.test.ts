@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { supervisorSettings } from '../../../../src/agent/supervisor/settings.ts';
+import { supervisorSettings } from '../../../../src/node/supervisor/settings.ts';
 import { configOf, problemsOf } from './inputs.ts';
 
 it.each(['10.0.3.7', 'Muster.example.com', 'node_1', '[2001:db8::7]'])('--join %s takes the default port', (host) => {

@@ -5,7 +5,7 @@ import { loadScenario } from '../../../../sim/scenario/files.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { err, ok } from '../../../../src/base/result.ts';
 import { TokenSet } from '../../../../src/http/access/tokens.ts';
-import { readSnapshot } from '../../../../src/node/snapshot/snapshot.ts';
+import { readSnapshot } from '../../../../src/state/snapshot/snapshot.ts';
 import { decodeText } from '../../../../src/platform/files/decode-text.ts';
 import { formatLimit, MAX_BYTES } from '../../../../src/platform/files/limits.ts';
 import { readIfExists, readSmallFile, readTextSync } from '../../../../src/platform/files/read.ts';

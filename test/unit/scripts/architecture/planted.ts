@@ -250,14 +250,14 @@ const FOLDER_IMPORTS: readonly (readonly [string, string, string])[] = [
     ([from, to]) => [`node-${from}-imports-downwards`, `src/node/${from}`, `src/node/${to}`] as const,
   ),
   ['gossip-handshake-imports-by-the-table', 'src/gossip/handshake', 'src/gossip'],
-  ['agent-sign-in-has-one-entry', 'src/agent', 'src/agent/sign-in'],
+  ['agent-sign-in-has-one-entry', 'src/node', 'src/node/sign-in'],
   ['sign-in-has-few-entries', 'src/cli', 'src/sign-in/login'],
   ['sign-in-has-few-entries', 'src/cli/doctor', 'src/sign-in/entry'],
   ['platform-has-no-other-folder', 'src/platform/extra', 'src/base'],
   ['sign-in-has-no-other-folder', 'src/sign-in/extra', 'src/base'],
   ['only-http-imports-the-client', 'src/cli', 'src/client'],
   ['auth-server-uses-only-middleware-and-layout', 'src/sign-in/server', 'src/http/api'],
-  ['only-the-command-simulates', 'src/agent', 'sim'],
+  ['only-the-command-simulates', 'src/node', 'sim'],
 ];
 
 function violation(rule: string, folder: string, imported: string): Planted {
@@ -275,7 +275,7 @@ function violation(rule: string, folder: string, imported: string): Planted {
  */
 export const CROSSING: readonly Planted[] = [
   ...FOLDER_IMPORTS.map(([rule, from, to]) => violation(rule, from, `./${posix.relative(from, to)}/p-target.ts`)),
-  violation('pod-is-pure', 'src/pod', 'node:os'),
+  violation('pod-is-pure', 'src/checks/pod', 'node:os'),
   violation('reader-is-pure', 'src/memberlist/services', 'node:util'),
   violation('client-is-pure', 'src/client', 'node:os'),
   violation('no-unlisted-package', 'src/cli', 'sonic-boom'),

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
-import { joinKnownAddresses } from '../../../../src/agent/sign-in/known-addresses.ts';
+import { joinKnownAddresses } from '../../../../src/node/sign-in/known-addresses.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { REVOCATION, type Revocation, revocationContent } from '../../../../src/directives/revocation.ts';
 import type { MemberView } from '../../../../src/gossip/contract/view.ts';

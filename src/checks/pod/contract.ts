@@ -1,0 +1,125 @@
+import type { NodeId, Now } from '../../base/brands.ts';
+import type { ApiServerHealth } from '../../base/metadata.ts';
+import type { CheckResult } from '../../base/steady-health.ts';
+import type { Input } from '../../gossip/contract/input.ts';
+import type { SharedRecord } from '../../gossip/contract/view.ts';
+
+/**
+ * What a pod tells its siblings, the other pods of its member, about its server. It is `unsure` while the server
+ * recovers or has failed for less than the tolerance, and while a check is overdue.
+ */
+export type PodService = 'ready' | 'unsure' | 'failed';
+
+/**
+ * Whether another agent of this member runs in one of the pods that the DNS name in the setting `siblings` stands for.
+ */
+export type Relation = 'sibling' | 'foreign' | 'unknown';
+
+export interface SiblingRequest {
+  /**
+   * What the caller asks. A `service` request goes to the address of a pod, and an `identity` request to the advertised
+   * address of the member.
+   */
+  readonly ask: 'service' | 'identity';
+  /** Identifies the calling process. `muster doctor` sends none, so that it is not remembered as a pod. */
+  readonly instance?: string | undefined;
+  /** The IP address of the caller. An `identity` request has it only if the DNS name of the siblings lists it. */
+  readonly address?: string | undefined;
+  /** Another member whose service has just changed. A `service` request with news asks nothing about the server. */
+  readonly news?: NodeId | undefined;
+}
+
+export interface SiblingResponse {
+  readonly instance: string;
+  /** The responder's setting `siblings`. */
+  readonly name: string;
+  /** The IP address by which that name lists the responder. */
+  readonly address?: string | undefined;
+  readonly isSettled: boolean;
+  /** The state of the responder's server. Only the response to a `service` request has it. */
+  readonly service?: PodService | undefined;
+  /**
+   * The latest versions of the member's record that the responder has published itself. Only the response to a
+   * `service` request has them.
+   */
+  readonly versions?: readonly number[] | undefined;
+  /**
+   * Whether the advertised address has led to the responder or one of its siblings. Only the response to a `service`
+   * request says so.
+   */
+  readonly ownsAddress?: boolean | undefined;
+  /** Whether the responder's server fails only the public check. Only the response to a `service` request says so. */
+  readonly failsOnlyInPublic?: boolean | undefined;
+  /** How the responder sees the caller. Only the response to an `identity` request has it. */
+  readonly relation?: Relation | undefined;
+}
+
+export interface ServerFinding extends CheckResult {
+  readonly isTimeout?: boolean | undefined;
+  /** Whether this is a failure of the public check, which counts only while the check in the pod passes. */
+  readonly isPublic?: boolean | undefined;
+  /** The HTTP status that has failed the public check. */
+  readonly publicStatus?: number | undefined;
+}
+
+/** Checks the server once. It calls `done` exactly once, never synchronously, and at the latest after the timeout. */
+export type Check = (timeoutMs: number, done: (found: ServerFinding) => void) => void;
+
+/** The result of one request to the public URL of the server. */
+export interface PublicResponse {
+  /** An `inconclusive` request says nothing about the server. */
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** The result in words that follow "its public URL", such as "returned 503". */
+  readonly cause: string;
+  readonly status?: number;
+  /** The dates of the certificate. They are present if the request has got as far as the TLS handshake. */
+  readonly validity?: object | undefined;
+}
+
+/** Requests the public URL once. It calls `done` exactly once, and never synchronously. */
+export type PublicRequest<Result> = (done: (result: Result) => void) => void;
+
+/**
+ * How a replica reaches its siblings. A callback runs at most once, and never synchronously. The pod enforces the time
+ * limits itself.
+ */
+export interface SiblingNetwork {
+  readonly name: string;
+  /** A value that identifies this process, and differs in each one. */
+  readonly instance: string;
+  /** Whether the member advertises an address, which an outbound one does not. */
+  readonly isReachable: boolean;
+  /** The IP addresses at which this agent takes calls. */
+  ownAddresses(): readonly string[];
+  /** Looks up `name` in DNS. It passes no addresses to `done` if the name does not exist, or DNS fails. */
+  resolve(done: (addresses: readonly string[]) => void): void;
+  /**
+   * Calls another agent of this member. It passes undefined to `done` unless an agent with a current certificate of
+   * this member has responded.
+   *
+   * @param address the IP address of a pod, or undefined for the advertised address
+   */
+  call(address: string | undefined, request: SiblingRequest, done: (response?: SiblingResponse) => void): void;
+}
+
+export interface PodTime {
+  now(): Now;
+  /** @returns a function that cancels the timer */
+  after(ms: number, run: () => void): () => void;
+}
+
+/** All that a pod needs from outside. The agent and the simulator each provide it. */
+export interface PodRuntime extends PodTime {
+  /** Puts the health of the server into the node's own metadata. The health may be the same as in the last call. */
+  publish(service: ApiServerHealth | undefined): void;
+  /** Called after each regular check of the server, when its result has been published. */
+  checked?(found: ServerFinding): void;
+  /** Returns `GossipCore.sharedRecord`, which is undefined for a single agent. */
+  record(): SharedRecord | undefined;
+  /** Returns `GossipCore.isClone`. The core of a host makes that check itself. */
+  isClone?(): boolean;
+  /** Passes an input to the core. */
+  input(input: Extract<Input, { kind: 'siblingsCalled' | 'followingChanged' | 'siblingHasNews' }>): void;
+  /** The means to call the siblings. It is undefined without the setting `siblings`. */
+  readonly siblings?: SiblingNetwork | undefined;
+}

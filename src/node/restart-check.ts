@@ -1,0 +1,44 @@
+import { toApiMessage } from '../base/metadata.ts';
+import type { MusterNode } from './muster-node.ts';
+import { everySecond } from '../platform/net/every-second.ts';
+import type { RunningConfig } from '../platform/process/reload.ts';
+
+interface RestartCheckOptions {
+  readonly node: Pick<MusterNode, 'certificateFileProblem' | 'observe'>;
+  readonly running: Pick<RunningConfig<object>, 'problems' | 'needRestart'>;
+  /** The other files that were changed and refused, each in a sentence that anybody may read. */
+  readonly refusedFiles: () => readonly string[];
+}
+
+/**
+ * Publishes why a restarted agent would fail or be refused (docs/operate/troubleshooting.md, "A restart would fail"). A
+ * running agent keeps the last usable content of its files, so it survives a bad change that would stop its successor.
+ *
+ * @returns a function that stops the checks
+ */
+export function publishRestartProblem(options: RestartCheckOptions): () => void {
+  return everySecond(() => options.node.observe({ restartProblem: restartProblemOf(options) }));
+}
+
+/**
+ * Returns why a restart would fail, if it would. The text quotes no file, because all members can read it. Pods of
+ * different releases compare these texts, so see `saysTheSame` before you reword one.
+ */
+function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions): string | undefined {
+  const { problems, needRestart } = running;
+  if (problems.length > 0) return 'its changed configuration is invalid: see RELOAD_REFUSED in its log';
+  if (needRestart.includes('nodeId') || needRestart.includes('mesh')) {
+    return 'its configuration now has another id or mesh: check that it has the file of this cluster';
+  }
+  if (needRestart.includes('gossip.tls.cert')) {
+    return 'its configuration has gained or lost the certificate for gossip, so its present peers would refuse it';
+  }
+  if (node.certificateFileProblem === 'older') {
+    return 'its certificate file is older than the certificate in use, so peers would refuse it: install the file of its latest invitation, and do not restart it before that';
+  }
+  if (node.certificateFileProblem === 'unusable') {
+    return 'its changed certificate for gossip cannot be used: see GOSSIP_CERTIFICATE_UNUSABLE in its log';
+  }
+  const [refused] = refusedFiles();
+  return refused && toApiMessage(refused.charAt(0).toLowerCase() + refused.slice(1).replace(/\.$/, ''));
+}

@@ -1,0 +1,120 @@
+/**
+ * The history of outages as the data folder and the state Secret keep it (docs/internals/wire.md, "The history of
+ * outages").
+ */
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import * as z from 'zod';
+import { MAX_ID_BYTES } from '../../base/brands.ts';
+import { isLine, isUnixMillis } from '../../base/metadata.ts';
+import { quote } from '../../base/text.ts';
+import { lastPart, type Observed } from '../../memberlist/outages/outages.ts';
+import { MAX_EARLIER_CAUSES, MAX_PERIODS, PERIOD_KINDS, type Timeline } from '../../memberlist/outages/timeline.ts';
+import type { StoredWatch } from '../../memberlist/services/urls/watch-memory.ts';
+import { EARLIER_MESH, isFromEarlierMesh, MESH_TRUST, type MeshTrust } from '../snapshot/mesh-trust.ts';
+import { validEntries } from '../snapshot/snapshot.ts';
+import { unpacked } from '../snapshot/stored-state.ts';
+import { STORED_WATCH } from './stored-watch.ts';
+
+const FORMAT = 1;
+const MAX_MEMBERS = 2_000;
+/** The most periods to store for all members together. More would make the JSON too large to be read again. */
+const MAX_ALL_PERIODS = 10_000;
+
+const time = z.number().refine(isUnixMillis);
+const CAUSE = z.string().max(1_024).refine(isLine);
+const PERIOD = z.object({
+  kind: z.enum(PERIOD_KINDS),
+  cause: CAUSE,
+  earlierCauses: z.array(CAUSE).max(MAX_EARLIER_CAUSES).optional().catch(undefined),
+  vagueness: z.int(),
+  // Nothing sets or reads this field, but stored histories have it, and saving them again must not lose it.
+  check: z.enum(['local', 'public']).optional().catch(undefined),
+  start: time,
+  end: time.optional(),
+  count: z.int().min(1).max(1e9),
+  workedMs: z.int().min(0),
+});
+const TIMELINE = z.object({ since: time, periods: validEntries(PERIOD, MAX_PERIODS) });
+const HEAD = z.object({ format: z.int().min(1) });
+const CONTENT = z.object({
+  mesh: z.string(),
+  trust: MESH_TRUST,
+  since: time,
+  until: time,
+  isFinal: z.literal(true).optional().catch(undefined),
+  members: validEntries(z.tuple([z.string().min(1).max(MAX_ID_BYTES), TIMELINE]), MAX_MEMBERS),
+  watch: STORED_WATCH.optional().catch(undefined),
+});
+
+export interface StoredHistory extends Observed {
+  readonly watch?: StoredWatch | undefined;
+}
+
+export type HistoryReading =
+  | { readonly kind: 'found'; readonly history: StoredHistory }
+  | { readonly kind: 'empty' }
+  | {
+      readonly kind: 'damaged' | 'earlier-mesh' | 'other-mesh' | 'later-format' | 'too-large';
+      readonly problem: string;
+    };
+
+/** Decodes a stored history, or says why it cannot be used. Never rejects. */
+export async function decodeHistory(bytes: Uint8Array, mesh: string, trust: MeshTrust = []): Promise<HistoryReading> {
+  if (bytes.length === 0) return { kind: 'empty' };
+  const content = await unpacked(bytes);
+  if (content === null) return { kind: 'damaged', problem: 'it is not gzip, or is too large when it is unpacked' };
+  const { format = 0 } = HEAD.safeParse(content).data ?? {};
+  if (format > FORMAT) return { kind: 'later-format', problem: `a later release has written it, in format ${format}` };
+  const body = CONTENT.safeParse(content).data;
+  if (format === 0 || body === undefined) return { kind: 'damaged', problem: 'its content is not a history' };
+  const { mesh: owner, since, until, isFinal, members, watch } = body;
+  if (owner !== mesh) return { kind: 'other-mesh', problem: `it belongs to the mesh ${quote(owner)}` };
+  if (isFromEarlierMesh(body.trust, trust)) return { kind: 'earlier-mesh', problem: EARLIER_MESH };
+  const valid = members.filter(([, timeline]) => isInOrder(timeline, until));
+  return { kind: 'found', history: { since, until, isFinal, members: new Map(valid), ...(watch && { watch }) } };
+}
+
+/**
+ * Encodes a history as gzipped JSON, and drops the oldest periods until it fits into `maxBytes`. It leaves out the
+ * memory of URLs if that alone is too large. The result is empty if even the list of members does not fit.
+ */
+export async function encodeHistory(
+  observed: StoredHistory,
+  mesh: string,
+  maxBytes: number,
+  trust?: MeshTrust,
+): Promise<Uint8Array> {
+  const { until, isFinal } = observed;
+  const watch = observed.watch?.urls.length === 0 ? undefined : observed.watch;
+  const ends = [...observed.members.values()].flatMap(({ periods }) => periods.map(({ end = until }) => end));
+  ends.sort((a, b) => b - a);
+  for (let kept = Math.min(ends.length, MAX_ALL_PERIODS); ;) {
+    const { since, members } = lastPart(observed, ends[kept] ?? 0);
+    const json = JSON.stringify({
+      format: FORMAT,
+      mesh,
+      trust,
+      since,
+      until,
+      isFinal,
+      members: [...members].slice(0, MAX_MEMBERS),
+      watch,
+    });
+    const bytes = await promisify(gzip)(json);
+    if (bytes.length <= maxBytes) return bytes;
+    if (kept === 0)
+      return watch ? encodeHistory({ ...observed, watch: undefined }, mesh, maxBytes, trust) : Uint8Array.of();
+    kept = Math.floor((0.9 * kept * maxBytes) / bytes.length);
+  }
+}
+
+/**
+ * Whether the periods are in order, do not overlap, and end by `until`. `since` is not checked, because the first
+ * period may have begun earlier.
+ */
+function isInOrder({ periods }: Timeline, until: number): boolean {
+  return periods.every(
+    ({ start, end = until, workedMs }, at) => start + workedMs <= end && end <= (periods[at + 1]?.start ?? until),
+  );
+}
