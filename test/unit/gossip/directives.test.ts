@@ -17,6 +17,10 @@ function block(name: string, version: number, signer = 'a'): Directive {
   return { kind: 'block', name, version, signer, content: new Uint8Array(), signature: new Uint8Array() };
 }
 
+function maintenance(version: number, signer = 'a'): Directive {
+  return { ...block('eu', version, signer), kind: MAINTENANCE };
+}
+
 describe('the outcome of a directive', () => {
   it('follows from its key, its version and the directives before it', () => {
     const table = new DirectiveTable(['a'], [block('held', 5), block('foreign', 5, 'b')]);
@@ -194,10 +198,6 @@ describe('calls about directives', () => {
 describe('a maintenance from the future', () => {
   const FAR = 9_000;
   const LATEST = 1_000;
-  const maintenance = (version: number, signer = 'a'): Directive => ({
-    ...block('eu', version, signer),
-    kind: MAINTENANCE,
-  });
 
   it('gives way to the next step of any trusted key, and to no more', () => {
     const table = new DirectiveTable(['a', 'b'], [maintenance(FAR)]);
