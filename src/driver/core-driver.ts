@@ -1,8 +1,11 @@
+import { Listeners } from '../base/listeners.ts';
 import type { Effect } from '../gossip/contract/effect.ts';
 import type { Input } from '../gossip/contract/input.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { Metrics } from '../metrics/metrics.ts';
+import type { Validity } from '../platform/security/certificate.ts';
 import type { Clock } from './clock.ts';
+import type { ObservationChanges, OwnMetadata } from './own-metadata.ts';
 import type { Recorder } from './recorder.ts';
 
 /** The longest delay of a Node.js timer. */
@@ -11,13 +14,14 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 export interface CoreDriverOptions {
   readonly clock: Clock;
   readonly metrics: Metrics;
+  readonly metadata: OwnMetadata;
   /** Records the inputs and their effects. */
   readonly record?: Recorder | undefined;
   /** Called with each input before it is queued. Inputs that this callback causes are therefore handled first. */
   readonly preview?: (input: Input) => void;
   /** Executes an effect. Inputs that it causes synchronously are handled after the current one. */
   readonly apply: (effect: Effect) => void;
-  /** Called when no more inputs wait. */
+  /** Called when no more inputs wait, after all listeners of {@link CoreDriver.onStep}. */
   readonly settled: () => void;
 }
 
@@ -25,6 +29,11 @@ export interface CoreDriverOptions {
  * Drives a core in real time: passes it one input at a time, in order of arrival, and wakes it when it asks for that.
  */
 export class CoreDriver {
+  readonly #stepListeners = new Listeners();
+  /** Registers a listener that is called after each step of the core, when no more inputs wait. */
+  readonly onStep = this.#stepListeners.add;
+  /** What this node publishes. A change reaches the core through {@link observe} or {@link publishMetadata}. */
+  readonly metadata: OwnMetadata;
   readonly #options: CoreDriverOptions;
   #core: GossipCore | undefined;
   #inputs: Input[] = [];
@@ -35,6 +44,7 @@ export class CoreDriver {
 
   constructor(options: CoreDriverOptions) {
     this.#options = options;
+    this.metadata = options.metadata;
   }
 
   /** The running core. It is undefined before {@link start} and after {@link stop}. */
@@ -59,6 +69,19 @@ export class CoreDriver {
     this.#core = undefined;
   }
 
+  /** Publishes what the agent has found out about its cluster, if that is new. Other observations stay. */
+  observe(changes: ObservationChanges): void {
+    if (this.metadata.observe(changes)) this.publishMetadata();
+  }
+
+  /**
+   * Passes the current metadata to the core. Before the start this has no effect, because the core gets the metadata
+   * with its identity when it starts.
+   */
+  publishMetadata(signable?: Validity): void {
+    this.take({ kind: 'metadataChanged', metadata: this.metadata.encoded, signable });
+  }
+
   /** Handles an input and executes its effects. */
   take(input: Input): void {
     this.#options.preview?.(input);
@@ -72,6 +95,7 @@ export class CoreDriver {
     } finally {
       this.#handling = false;
     }
+    this.#stepListeners.notify();
     this.#options.settled();
     this.#armTimer();
   }

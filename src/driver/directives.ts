@@ -56,6 +56,7 @@ export class NodeDirectives {
       // Limit verification to about half of the call's deadline, because the sender waits for the response.
       patience: config.gossip.rpcTimeout / 2,
     });
+    options.driver.onStep(() => this.#noticeChange());
   }
 
   get current(): Directives {
@@ -126,11 +127,8 @@ export class NodeDirectives {
     this.#options.driver.take({ kind: 'policyKeysChanged', keys });
   }
 
-  /**
-   * Logs and announces a change of the core's directives, if there is one. It must be called after the core has handled
-   * inputs.
-   */
-  noticeChange(): void {
+  /** Logs and announces a change of the core's directives, if there is one. */
+  #noticeChange(): void {
     const { core } = this.#options.driver;
     if (core === undefined || core.directivesRevision === this.#revision) return;
     const isStart = this.#revision === undefined;
