@@ -28,7 +28,7 @@ shareChecks();
 const { runAgent } = await import('../../src/node/agent.ts');
 const { runAuthServer } = await import('../../src/cli/auth-server/run.ts');
 const { BLOCK_KIND } = await import('../../src/directives/block.ts');
-const { NodeEvents } = await import('../../src/node/node-events.ts');
+const { NodeEvents } = await import('../../src/node/events/node-events.ts');
 const { prototype } = (await import('../../src/node/muster-node.ts')).MusterNode;
 
 (await import('./shared-records.ts')).shareRecords();

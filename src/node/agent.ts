@@ -38,14 +38,14 @@ import { monitorApiServer, openAuthority } from '../checks/probes/api-server/ope
 import { createDefaultFolder } from '../state/data-folder.ts';
 import { HistoryKeeper } from '../state/history/keeper.ts';
 import { historyStores } from '../state/history/stores.ts';
-import { memberFigures } from './member-figures.ts';
-import { controlPort, directivesPort, judgedListOf } from './membership-port.ts';
+import { memberFigures } from './diagnostics/member-figures.ts';
+import { controlPort, directivesPort, judgedListOf } from './ports/memberlist.ts';
 import { AgentOverrides } from './overrides.ts';
-import { publishRestartProblem } from './restart-check.ts';
+import { publishRestartProblem } from './diagnostics/restart-check.ts';
 import { ServiceMonitor } from '../checks/probes/service/monitor.ts';
 import { shutDown } from './shutdown.ts';
 import { openAgentSignIn } from './sign-in/sign-in.ts';
-import { supervisionOf } from './supervised.ts';
+import { supervisionOf } from './ports/supervision.ts';
 
 /**
  * The size of the pool from which Node.js allocates small buffers, which is 64 KiB by default. A small buffer keeps its

@@ -1,4 +1,4 @@
-import { judgedListOf } from '../../../src/node/membership-port.ts';
+import { judgedListOf } from '../../../src/node/ports/memberlist.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
 import { configOf } from '../../unit/platform/config/inputs.ts';
 

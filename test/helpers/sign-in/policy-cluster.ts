@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { controlPort, directivesPort, judgedListOf } from '../../../src/node/membership-port.ts';
+import { controlPort, directivesPort, judgedListOf } from '../../../src/node/ports/memberlist.ts';
 import { AgentPolicy } from '../../../src/node/sign-in/policy.ts';
 import { HttpServer } from '../../../src/http/server.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';

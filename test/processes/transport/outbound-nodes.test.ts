@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, type TestContext, test } from 'vitest';
-import { memberFigures } from '../../../src/node/member-figures.ts';
+import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import { nodeId } from '../../../src/base/brands.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';

@@ -6,7 +6,7 @@ import { dateTime } from '../../../src/cli/terminal/time.ts';
 import { Journal, type StateChange } from '../../../src/memberlist/events/journal.ts';
 import { agentWording } from '../../../src/memberlist/events/log-wording.ts';
 import { EVENT } from '../../../src/memberlist/json/response-shapes.ts';
-import { createEventLog } from '../../../src/node/log-events.ts';
+import { createEventLog } from '../../../src/node/events/log-events.ts';
 import { timeoutReason } from '../../../src/platform/net/dial-step.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
 import { prettyLine } from '../../../src/platform/observability/pretty-log.ts';

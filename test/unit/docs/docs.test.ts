@@ -7,7 +7,7 @@ import { settingsTables } from '../../../scripts/settings-tables.ts';
 import { VERSION_PLACES } from '../../../scripts/version-places.ts';
 import { HTTP_ERRORS } from '../../../src/http/middleware/errors.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
-import { GOSSIP_LOG_CODES } from '../../../src/node/log-events.ts';
+import { GOSSIP_LOG_CODES } from '../../../src/node/events/log-events.ts';
 import { ALL_SETTING_LIST } from '../../../src/platform/config/auth-settings.ts';
 import { CONFIG_PROBLEMS } from '../../../src/platform/config/problem.ts';
 import { version } from '../../../src/platform/process/version.ts';

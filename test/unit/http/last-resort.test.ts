@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { memberFigures } from '../../../src/node/member-figures.ts';
+import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import { placeOf } from '../../../src/memberlist/services/judge.ts';
 import { READY, type Site, site } from '../../helpers/memberlist/sites.ts';
 import { FakePort, judged, MEMBERLIST, member, NOON, rigOf, setUp } from './fixture.ts';

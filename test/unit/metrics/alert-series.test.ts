@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { memberFigures } from '../../../src/node/member-figures.ts';
+import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import type { JudgedMember } from '../../../src/memberlist/verdict/member-facts.ts';
 import { createMemberGauges } from '../../../src/metrics/member-gauges.ts';
 import { createServerMetrics, declarerIn } from '../../../src/platform/observability/server-metrics.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { millis, nodeId, unixMillis, type Version } from '../../../../src/base/brands.ts';
 import type { NodeMetadata } from '../../../../src/base/metadata.ts';
 import { Journal } from '../../../../src/memberlist/events/journal.ts';
-import { createEventLog } from '../../../../src/node/log-events.ts';
+import { createEventLog } from '../../../../src/node/events/log-events.ts';
 
 const SETTINGS = { apiEndpoint: '', apiPort: 8443, labels: {} };
 const NEW_VERSION = {

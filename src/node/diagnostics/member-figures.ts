@@ -1,7 +1,7 @@
-import { showsAuthServer } from '../memberlist/verdict/auth-server.ts';
-import type { JudgedMember } from '../memberlist/verdict/member-facts.ts';
-import { isChecked } from '../memberlist/verdict/service.ts';
-import type { MemberFigures } from '../metrics/member-gauges.ts';
+import { showsAuthServer } from '../../memberlist/verdict/auth-server.ts';
+import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
+import { isChecked } from '../../memberlist/verdict/service.ts';
+import type { MemberFigures } from '../../metrics/member-gauges.ts';
 
 /** Returns the values that the metrics report for one member. */
 export function memberFigures(member: JudgedMember): MemberFigures {

@@ -1,13 +1,13 @@
-import { countAgents } from '../base/count-agents.ts';
-import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../gossip/contract/view.ts';
-import type { GossipCore } from '../gossip/core.ts';
-import type { MemberFigures } from '../metrics/member-gauges.ts';
-import type { NodeFigures } from '../metrics/metrics.ts';
-import type { EffectiveConfig } from '../platform/config/effective.ts';
-import { given } from '../platform/config/read.ts';
-import { validityOf } from '../platform/security/certificate.ts';
-import { relayFiguresOf } from '../transport/links/figures.ts';
-import type { MeshTls } from '../transport/tls/mesh-tls.ts';
+import { countAgents } from '../../base/count-agents.ts';
+import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../../gossip/contract/view.ts';
+import type { GossipCore } from '../../gossip/core.ts';
+import type { MemberFigures } from '../../metrics/member-gauges.ts';
+import type { NodeFigures } from '../../metrics/metrics.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { given } from '../../platform/config/read.ts';
+import { validityOf } from '../../platform/security/certificate.ts';
+import { relayFiguresOf } from '../../transport/links/figures.ts';
+import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
 
 /** Collects the figures that the metrics show of a node. */
 export function figuresOf(

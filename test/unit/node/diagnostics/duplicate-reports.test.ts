@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { nodeId } from '../../../src/base/brands.ts';
-import { DuplicateReports } from '../../../src/node/duplicate-reports.ts';
-import { encodeMetadata } from '../../../src/wire/metadata.ts';
-import { freeze } from '../../helpers/general/fake-time.ts';
-import { metadataWith, RelayedMesh } from '../../helpers/gossip/relayed-mesh.ts';
+import { nodeId } from '../../../../src/base/brands.ts';
+import { DuplicateReports } from '../../../../src/node/diagnostics/duplicate-reports.ts';
+import { encodeMetadata } from '../../../../src/wire/metadata.ts';
+import { freeze } from '../../../helpers/general/fake-time.ts';
+import { metadataWith, RelayedMesh } from '../../../helpers/gossip/relayed-mesh.ts';
 
 const MEMBER = nodeId('o0');
 const REPORTING = encodeMetadata({ apiEndpoint: '', apiPort: 443, labels: {}, hasDuplicate: true });

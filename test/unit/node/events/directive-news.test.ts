@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { MAINTENANCE, maintenanceContent } from '../../../src/directives/maintenance.ts';
-import { DirectiveNews } from '../../../src/node/directive-news.ts';
-import { DirectiveSet } from '../../../src/store/directive-set.ts';
+import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
+import { MAINTENANCE, maintenanceContent } from '../../../../src/directives/maintenance.ts';
+import { DirectiveNews } from '../../../../src/node/events/directive-news.ts';
+import { DirectiveSet } from '../../../../src/store/directive-set.ts';
 
 const STARTED_AT = 1_000;
 const NONE = new DirectiveSet().checksum;

@@ -1,7 +1,7 @@
-import { toApiMessage } from '../base/metadata.ts';
-import type { MusterNode } from './muster-node.ts';
-import { everySecond } from '../platform/net/every-second.ts';
-import type { RunningConfig } from '../platform/process/reload.ts';
+import { toApiMessage } from '../../base/metadata.ts';
+import type { MusterNode } from '../muster-node.ts';
+import { everySecond } from '../../platform/net/every-second.ts';
+import type { RunningConfig } from '../../platform/process/reload.ts';
 
 interface RestartCheckOptions {
   readonly node: Pick<MusterNode, 'certificateFileProblem' | 'observe'>;

@@ -1,24 +1,24 @@
-import type { NodeId } from '../base/brands.ts';
-import { hasServiceDoubt, type NodeMetadata } from '../base/metadata.ts';
-import { MAINTENANCE, maintenanceOf, maintenancesOf } from '../directives/maintenance.ts';
-import type { MemberView } from '../gossip/contract/view.ts';
-import type { ControlPort } from '../http/api/control/control-port.ts';
-import type { DirectivesPort } from '../http/middleware/directive-routes.ts';
-import { HttpError } from '../http/middleware/errors.ts';
-import type { UrlRequester } from '../memberlist/judged-list.ts';
-import { JudgedMemberlist } from '../memberlist/judged-list.ts';
-import { maintenanceStart } from '../memberlist/outages/maintenance-start.ts';
-import { OutageRecorder } from '../memberlist/outages/outage-recorder.ts';
-import { OutageHistory } from '../memberlist/outages/outages.ts';
-import type { MemberSource } from '../memberlist/port/port.ts';
-import type { LocalFindings, SourceMember } from '../memberlist/verdict/source-member.ts';
-import { systemClock } from '../driver/clock.ts';
-import type { MusterNode } from './muster-node.ts';
-import { type EffectiveConfig, isReplica, toGossipConfig } from '../platform/config/effective.ts';
-import { probeUrl } from '../platform/net/url-probe.ts';
-import { metadataOf } from '../wire/metadata.ts';
-import { isReadyQuestioned } from '../wire/replica-notes.ts';
-import type { ServiceMonitor } from '../checks/probes/service/monitor.ts';
+import type { NodeId } from '../../base/brands.ts';
+import { hasServiceDoubt, type NodeMetadata } from '../../base/metadata.ts';
+import { MAINTENANCE, maintenanceOf, maintenancesOf } from '../../directives/maintenance.ts';
+import type { MemberView } from '../../gossip/contract/view.ts';
+import type { ControlPort } from '../../http/api/control/control-port.ts';
+import type { DirectivesPort } from '../../http/middleware/directive-routes.ts';
+import { HttpError } from '../../http/middleware/errors.ts';
+import type { UrlRequester } from '../../memberlist/judged-list.ts';
+import { JudgedMemberlist } from '../../memberlist/judged-list.ts';
+import { maintenanceStart } from '../../memberlist/outages/maintenance-start.ts';
+import { OutageRecorder } from '../../memberlist/outages/outage-recorder.ts';
+import { OutageHistory } from '../../memberlist/outages/outages.ts';
+import type { MemberSource } from '../../memberlist/port/port.ts';
+import type { LocalFindings, SourceMember } from '../../memberlist/verdict/source-member.ts';
+import { systemClock } from '../../driver/clock.ts';
+import type { MusterNode } from '../muster-node.ts';
+import { type EffectiveConfig, isReplica, toGossipConfig } from '../../platform/config/effective.ts';
+import { probeUrl } from '../../platform/net/url-probe.ts';
+import { metadataOf } from '../../wire/metadata.ts';
+import { isReadyQuestioned } from '../../wire/replica-notes.ts';
+import type { ServiceMonitor } from '../../checks/probes/service/monitor.ts';
 
 /**
  * The substitute for metadata that do not decode. That cannot happen, because metadata are checked before a record is

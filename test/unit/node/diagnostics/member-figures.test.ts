@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { memberFigures } from '../../../src/node/member-figures.ts';
-import { unixMillis } from '../../../src/base/brands.ts';
-import { judged, member, NOON } from '../http/fixture.ts';
+import { memberFigures } from '../../../../src/node/diagnostics/member-figures.ts';
+import { unixMillis } from '../../../../src/base/brands.ts';
+import { judged, member, NOON } from '../../http/fixture.ts';
 
 const decoded = {
   serviceUrl: 'https://us.example.com',

@@ -1,6 +1,6 @@
-import { unreachable } from '../base/invariant.ts';
-import type { GossipEvent } from '../gossip/contract/event.ts';
-import type { Metrics } from '../metrics/metrics.ts';
+import { unreachable } from '../../base/invariant.ts';
+import type { GossipEvent } from '../../gossip/contract/event.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
 
 /** Counts one gossip event in the metrics of its node. */
 export function recordGossipEvent(metrics: Metrics, event: GossipEvent): void {

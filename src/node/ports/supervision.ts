@@ -1,10 +1,10 @@
-import type { Supervision } from '../http/supervision.ts';
-import type { MembershipPort } from '../memberlist/port/port.ts';
-import { readinessOf } from '../memberlist/port/readiness.ts';
-import type { Metrics } from '../metrics/metrics.ts';
-import type { MusterNode } from './muster-node.ts';
-import { isSupervised } from '../platform/process/supervision.ts';
-import type { AgentMessage, Binds, Reports, SupervisorMessage } from './supervisor/messages.ts';
+import type { Supervision } from '../../http/supervision.ts';
+import type { MembershipPort } from '../../memberlist/port/port.ts';
+import { readinessOf } from '../../memberlist/port/readiness.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
+import type { MusterNode } from '../muster-node.ts';
+import { isSupervised } from '../../platform/process/supervision.ts';
+import type { AgentMessage, Binds, Reports, SupervisorMessage } from '../supervisor/messages.ts';
 
 /** The agent's side of the channel to its supervisor; undefined if it has none. */
 export function supervisionOf(node: MusterNode, port: MembershipPort, metrics: Metrics): Supervision | undefined {

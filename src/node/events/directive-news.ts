@@ -1,7 +1,7 @@
-import type { NodeId, UnixMillis } from '../base/brands.ts';
-import { MAINTENANCE, maintenancesOf } from '../directives/maintenance.ts';
-import { SignedChanges } from '../memberlist/events/signed-changes.ts';
-import { DirectiveSet, type Directives } from '../store/directive-set.ts';
+import type { NodeId, UnixMillis } from '../../base/brands.ts';
+import { MAINTENANCE, maintenancesOf } from '../../directives/maintenance.ts';
+import { SignedChanges } from '../../memberlist/events/signed-changes.ts';
+import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
 
 /** Follows the directives of a node, and finds out what the events have to say of each change. */
 export class DirectiveNews {

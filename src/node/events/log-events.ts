@@ -1,10 +1,10 @@
 import type { Level, Logger } from 'pino';
-import type { Millis, NodeId } from '../base/brands.ts';
-import { unreachable } from '../base/invariant.ts';
-import type { GossipEvent } from '../gossip/contract/event.ts';
-import type { FieldChange } from '../memberlist/events/field-changes.ts';
-import { type Account, accountFor, isMereRenewal, kindOf, type OutageEntry } from '../memberlist/events/journal.ts';
-import { LineLimiter, logAdmitted } from '../platform/observability/line-limiter.ts';
+import type { Millis, NodeId } from '../../base/brands.ts';
+import { unreachable } from '../../base/invariant.ts';
+import type { GossipEvent } from '../../gossip/contract/event.ts';
+import type { FieldChange } from '../../memberlist/events/field-changes.ts';
+import { type Account, accountFor, isMereRenewal, kindOf, type OutageEntry } from '../../memberlist/events/journal.ts';
+import { LineLimiter, logAdmitted } from '../../platform/observability/line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
 export const GOSSIP_LOG_CODES = {

@@ -1,9 +1,9 @@
 import { pino } from 'pino';
 import { describe, expect, it } from 'vitest';
-import { millis, nodeId } from '../../../src/base/brands.ts';
-import type { GossipEvent } from '../../../src/gossip/contract/event.ts';
-import { createEventLog, GOSSIP_LOG_CODES } from '../../../src/node/log-events.ts';
-import { EVENTS } from '../memberlist/events/fixture.ts';
+import { millis, nodeId } from '../../../../src/base/brands.ts';
+import type { GossipEvent } from '../../../../src/gossip/contract/event.ts';
+import { createEventLog, GOSSIP_LOG_CODES } from '../../../../src/node/events/log-events.ts';
+import { EVENTS } from '../../memberlist/events/fixture.ts';
 
 /** An event log, its lines, and its clock, which the test sets. */
 function setUp() {
