@@ -69,6 +69,10 @@ describe('pairs of events', () => {
     expect(brokenRules(name, 49)).toEqual([]);
   });
 
+  it('a URL that has only returned 502 is a witness against a new firewall', () => {
+    expect(brokenRules('3x1us:root502@us/inside/egressOut@eu', 61)).toEqual([]);
+  });
+
   it("a new pod serves no list before it has the record with its sibling's working server", () => {
     expect(brokenRules('2x2:gossipCut@us/inside/rollout@eu', 50)).toEqual([]);
   });
