@@ -2,7 +2,7 @@
 import type { Condition } from '../outages/timeline.ts';
 import { hasCheckedService, isListedAsWorking, lastResortUrl } from '../verdict/service.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
-import { contactCause, lostCause, type Observations, serviceCause, UNCONFIRMED } from './causes.ts';
+import { contactCause, lostCause, type Observations, serviceCause, UNCONFIRMED } from '../outages/causes.ts';
 import { isKept } from './contact.ts';
 import { type Course, holdAfter, released } from './hold.ts';
 import { blameAfter, isUnjudged } from './losses.ts';

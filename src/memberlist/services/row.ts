@@ -8,7 +8,7 @@ import { type Hold, released, STARTING } from './hold.ts';
 import { type Presence, withPresence } from './presence.ts';
 import type { Doubt } from './urls/findings.ts';
 import type { Prober } from './urls/prober.ts';
-import type { Target, UrlOwner } from './urls/target.ts';
+import type { Target, UrlOwner } from './urls/knowledge.ts';
 import type { Viewpoint } from './viewpoint.ts';
 
 /** The places in `/services`, the best first. A server that has just failed may be back sooner than a lost site. */

@@ -6,7 +6,7 @@ import { play } from '../../../sim/pairs/play.ts';
 import { Prober } from '../../../src/memberlist/services/urls/prober.ts';
 import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
 import { Round } from '../../../src/memberlist/services/urls/round.ts';
-import { Target } from '../../../src/memberlist/services/urls/target.ts';
+import { Target } from '../../../src/memberlist/services/urls/knowledge.ts';
 import { UrlHealth } from '../../../src/memberlist/services/urls/url-health.ts';
 import { FailureCause } from '../../../src/checks/pod/failure-cause.ts';
 import { both, replaced } from '../../helpers/sim/sabotage/sabotage.ts';

@@ -1,6 +1,6 @@
 import type { Now } from '../../../base/brands.ts';
 import type { UrlHint } from '../../../base/metadata.ts';
-import type { Target } from './target.ts';
+import type { Target } from './knowledge.ts';
 
 /**
  * A pod may report this many faults at once, and regains one in `regainMs`. Each hint makes all agents send requests,

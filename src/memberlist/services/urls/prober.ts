@@ -9,7 +9,7 @@ import { neighboursOf } from './neighbours.ts';
 import { OwnHints } from './own-hints.ts';
 import { restPauseMs, type Turn, timeoutMsOf, turnsOf } from './pace.ts';
 import { Round } from './round.ts';
-import { Target, type UrlOwner } from './target.ts';
+import { Target, type UrlOwner } from './knowledge.ts';
 import { type StoredWatch, WatchMemory } from './watch-memory.ts';
 
 /** How many entries of each list are watched, not counting those that have failed, and how many of all lists. */

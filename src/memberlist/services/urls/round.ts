@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../base/brands.ts';
 import { jitterOf, REST } from './pace.ts';
-import type { Target } from './target.ts';
+import type { Target } from './knowledge.ts';
 
 /** The mean pause between two turns. It does not depend on the size of the mesh, and so neither does the load. */
 const PAUSE_MS = 5_000;
