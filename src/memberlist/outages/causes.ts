@@ -1,9 +1,9 @@
 /** The sentences that say why a member has failed. Stored histories contain them. */
 import { BAD_CERTIFICATES, OVERDUE_CAUSE, readServiceCause, withoutAdvice } from '../../base/service-causes.ts';
 import type { UrlReply } from '../../platform/net/url-probe.ts';
-import type { Condition } from './timeline.ts';
 import { isServing } from '../verdict/api-server.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
+import type { Condition } from './timeline.ts';
 
 /** The {@link Condition.vagueness} of each source of a cause. Stored histories contain these numbers. */
 const VAGUENESS = {

@@ -42,7 +42,13 @@ export interface Probe {
 
 export type Input =
   /** The node has taken a step. `records` has the members that have changed, and undefined for each that is gone. */
-  | { readonly kind: 'node'; readonly status: AgentStatus; readonly records: Records }
+  | {
+      readonly kind: 'node';
+      readonly status: AgentStatus;
+      readonly records: Records;
+      /** The reasons of all signed maintenances. The same map means that none has changed. */
+      readonly maintenances: ReadonlyMap<NodeId, string>;
+    }
   | { readonly kind: 'reply'; readonly probe: Probe; readonly reply: UrlReply }
   | { readonly kind: 'wake'; readonly at: number }
   /** The URLs of the lists that were read last, in the order that each reader prefers. The latest list is first. */
@@ -51,7 +57,7 @@ export type Input =
   /** The members that an earlier process has recorded, each with the cause of a failure that was going on. */
   | { readonly kind: 'storedPast'; readonly causes: ReadonlyMap<string, string | undefined> };
 
-type Records = ReadonlyMap<NodeId, SourceMember | undefined>;
+export type Records = ReadonlyMap<NodeId, SourceMember | undefined>;
 
 export type Effect =
   | { readonly kind: 'probe'; readonly probe: Probe }

@@ -11,14 +11,14 @@ export function withLosses(viewpoint: Viewpoint, all: readonly Evidence[]): View
   const running = lost.filter(shouldRun);
   const hasLostSeveral = lost.length > 1;
   const reachesNothing =
-    running.length > 0 && running.every(({ target }) => target?.responds !== true && !target?.hasReturnedError);
+    running.length > 0 && running.every(({ known }) => known?.responds !== true && !known?.hasReturnedError);
   const isCutOff = viewpoint.status.isolated && hasLostSeveral && reachesNothing && running.some(isUnexplained);
   return { ...viewpoint, hasLostSeveral, reachesNothing, isCutOff };
 }
 
 export function blameAfter(evidence: Evidence, { hasLostSeveral, reachesNothing }: Viewpoint): Blame {
   const isOneOfSeveral = hasLostSeveral && evidence.isLost && shouldRun(evidence);
-  if ((evidence.row.blame === 'unproven' || isOneOfSeveral) && evidence.target?.failsWithoutProof === true)
+  if ((evidence.row.blame === 'unproven' || isOneOfSeveral) && evidence.known?.failsWithoutProof === true)
     return 'unproven';
   return isOneOfSeveral && reachesNothing ? 'uplink' : 'member';
 }
@@ -26,7 +26,7 @@ export function blameAfter(evidence: Evidence, { hasLostSeveral, reachesNothing 
 /** Whether the category of a member is `UNKNOWN`. */
 export function isUnjudged(evidence: Evidence, blame: Blame): boolean {
   if (blame === 'unproven' || !evidence.isLost || !shouldRun(evidence)) return blame === 'unproven';
-  const hasFault = evidence.target?.responds === false;
+  const hasFault = evidence.known?.responds === false;
   if (evidence.doubt === 'silence') return hasFault && blame === 'uplink';
   return blame === 'uplink' || !(hasFault || wasOut(evidence));
 }
@@ -37,10 +37,10 @@ function shouldRun({ member }: Evidence): boolean {
 }
 
 function isUnexplained(evidence: Evidence): boolean {
-  return evidence.target?.failsWithoutProof ?? !wasOut(evidence);
+  return evidence.known?.failsWithoutProof ?? !wasOut(evidence);
 }
 
 /** Whether a member's service was already out when contact was lost. Its URL then gets no probes. */
-function wasOut({ member, isListed }: Evidence): boolean {
-  return hasCheckedService(member) && !isListed;
+function wasOut({ member, isOffered }: Evidence): boolean {
+  return hasCheckedService(member) && !isOffered;
 }

@@ -66,11 +66,9 @@ export function trustedAt(backAt: number, cycleMs: number): number {
 }
 
 /**
- * Returns a member without a `READY` that may be outdated. Only the own member stays hidden after an answer, because a
- * new pod has never seen its own URL work. For others, the wait would prolong a failure after a partition.
+ * Whether a member's `READY` must be hidden. Only the own member stays hidden after an answer, because a new pod has
+ * never seen its own URL work. For others, the wait would prolong a failure after a partition.
  */
-export function withPresence(member: SourceMember, { state }: Presence): SourceMember {
-  if (state !== 'asking' && !(state === 'answered' && member.isLocal)) return member;
-  const { service: _, ...decoded } = member.decoded;
-  return { ...member, decoded };
+export function mayBeOutdated({ isLocal }: SourceMember, { state }: Presence): boolean {
+  return state === 'asking' || (state === 'answered' && isLocal);
 }

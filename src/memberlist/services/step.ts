@@ -4,11 +4,11 @@
  */
 import type { NodeId, Now } from '../../base/brands.ts';
 import { contactAfter } from './contact.ts';
-import type { Effect, Input, ReaderConfig } from './contract.ts';
-import { heldUntil } from './hold.ts';
-import { judge, withoutHold } from './judge.ts';
+import type { Effect, Input, ReaderConfig, Records } from './contract.ts';
+import { heldUntil, released } from './hold.ts';
+import { judge } from './judge.ts';
 import { withLosses } from './losses.ts';
-import { presenceAfter, trustedAt, withPresence } from './presence.ts';
+import { presenceAfter, trustedAt } from './presence.ts';
 import { evidenceOf, isAtRest, ownerOf, type Row, withRecord } from './row.ts';
 import { Prober } from './urls/prober.ts';
 import { FIRST_VIEWPOINT, summaryOf, type Viewpoint, viewpointAfter } from './viewpoint.ts';
@@ -19,6 +19,8 @@ export interface ReaderState {
   readonly prober: Prober;
   /** The stored past of the members that have no row yet. */
   readonly past: Map<string, string | undefined>;
+  /** The reasons of the signed maintenances. */
+  maintenances: ReadonlyMap<NodeId, string>;
   viewpoint: Viewpoint;
   /** When the passing of time alone may change a row. */
   reviewAt: number;
@@ -32,7 +34,15 @@ export interface Step {
 
 export function initialState(config: ReaderConfig): ReaderState {
   const prober = new Prober(config.ownId);
-  return { config, rows: new Map(), prober, past: new Map(), viewpoint: FIRST_VIEWPOINT, reviewAt: 0 };
+  return {
+    config,
+    rows: new Map(),
+    prober,
+    past: new Map(),
+    maintenances: new Map(),
+    viewpoint: FIRST_VIEWPOINT,
+    reviewAt: 0,
+  };
 }
 
 /** Takes in one input, judges the rows that it may concern, and starts the probes that are due. */
@@ -52,15 +62,10 @@ const IDLE: Step = { rows: new Map(), effects: [] };
 
 /** Stores what an input says, and returns the members of which it has news. */
 function take(state: ReaderState, input: Exclude<Input, { kind: 'read' }>, now: Now): Iterable<NodeId> {
-  const { rows, prober, past, viewpoint } = state;
+  const { prober, past, viewpoint } = state;
   switch (input.kind) {
     case 'node':
-      return [...input.records].flatMap(([id, record]) => {
-        const before = rows.get(id);
-        if (record === undefined) rows.delete(id);
-        else rows.set(id, withRecord(before, record));
-        return record === undefined ? prober.forget(id, before?.owner, now.monotonic).concat(id) : id;
-      });
+      return [...takeRecords(state, input.records, now), ...takeMaintenances(state, input.maintenances)];
     case 'reply': {
       const { ids, showsUplink } = prober.take(input.probe, input.reply, viewpoint.uplinkAt, now);
       if (showsUplink)
@@ -76,6 +81,22 @@ function take(state: ReaderState, input: Exclude<Input, { kind: 'read' }>, now: 
       prober.wake(input.at);
       return [];
   }
+}
+
+function takeRecords({ rows, prober }: ReaderState, records: Records, now: Now): readonly NodeId[] {
+  return [...records].flatMap(([id, record]) => {
+    const before = rows.get(id);
+    if (record === undefined) rows.delete(id);
+    else rows.set(id, withRecord(before, record));
+    return record === undefined ? prober.forget(id, before?.owner, now.monotonic).concat(id) : id;
+  });
+}
+
+function takeMaintenances(state: ReaderState, maintenances: ReaderState['maintenances']): readonly NodeId[] {
+  const before = state.maintenances;
+  if (maintenances === before) return [];
+  state.maintenances = maintenances;
+  return [...before.keys(), ...maintenances.keys()].filter((id) => before.get(id) !== maintenances.get(id));
 }
 
 /** Moves the rows that are not at rest to their next states, and then judges them. */
@@ -100,7 +121,7 @@ function review(state: ReaderState, news: Set<NodeId>, concernsAll: boolean, was
   // After a fault that all sites share, holds that end one after the other would move the clients again.
   const isAnyPreferred = rows.values().some(({ place }) => place === 'preferred');
   state.reviewAt = Number.POSITIVE_INFINITY;
-  for (const row of isAnyPreferred ? judged : judged.map(withoutHold)) {
+  for (const row of isAnyPreferred ? judged : judged.map((each) => withoutHold(each, state, now))) {
     const { id } = row.record;
     rows.set(id, row);
     if (lookOf(row) !== lookOf(before.get(id) ?? row)) news.add(id);
@@ -115,18 +136,25 @@ function review(state: ReaderState, news: Set<NodeId>, concernsAll: boolean, was
   return { rows: new Map(ids.map((id) => [id, rows.get(id)])), effects };
 }
 
+function withoutHold(row: Row, { viewpoint, prober }: ReaderState, now: number): Row {
+  const hold = released(row.hold);
+  return hold === row.hold ? row : judge(evidenceOf({ ...row, hold }, viewpoint, prober), viewpoint, prober, now);
+}
+
 /** An absence depends on how many members are lost, which is known only after all rows have advanced. */
 function withAbsence(row: Row, { viewpoint, config }: ReaderState, now: number): Row {
   if (row.presence.state !== 'absent') return row;
   return { ...row, presence: presenceAfter(row.presence, row.record, viewpoint, config.cycleMs, now) };
 }
 
-function advanced(before: Row, { rows, past, prober, viewpoint, config }: ReaderState, now: number): Row {
+function advanced(before: Row, state: ReaderState, now: number): Row {
+  const { rows, past, maintenances, prober, viewpoint, config } = state;
   const { record } = before;
   const records = rows.values().map((each) => each.record);
   const row = {
     ...before,
     ...(past.has(record.id) && { hasStarted: true, cause: before.cause ?? past.get(record.id) }),
+    signedMaintenance: maintenances.get(record.id),
     presence: presenceAfter(before.presence, record, viewpoint, config.cycleMs, now),
     contact: contactAfter(before.contact, record, records, viewpoint, now),
   };
@@ -135,6 +163,6 @@ function advanced(before: Row, { rows, past, prober, viewpoint, config }: Reader
 }
 
 /** Sums up what readers get of a row beyond its record, so that a change is easy to notice. */
-function lookOf({ record, presence, place, marks }: Row): string {
-  return JSON.stringify([withPresence(record, presence) === record, place, marks]);
+function lookOf({ hidesReady, place, marks }: Row): string {
+  return JSON.stringify([hidesReady, place, marks]);
 }

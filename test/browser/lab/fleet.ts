@@ -1,9 +1,9 @@
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import type { OutageHistory } from '../../../src/memberlist/outages/outages.ts';
 import type { Condition } from '../../../src/memberlist/outages/timeline.ts';
-import { placeOf } from '../../../src/memberlist/services/judge.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
 import { version } from '../../../src/platform/process/version.ts';
+import { outageOf } from '../../helpers/memberlist/placed.ts';
 import { member, NOON, outboundMember } from '../../unit/http/fixture.ts';
 import { historyOf, type Note } from '../../unit/http/outage-history.ts';
 
@@ -100,7 +100,7 @@ export function pastOf(members: readonly SourceMember[], ageMs: number): OutageH
     ]);
     const changedAt = state === 'DEAD' ? since : (decoded.service?.since ?? since);
     const ago = decoded.serviceMaintenance === undefined ? NOON - changedAt : 95 * MINUTE;
-    const current: Note = [id, Math.min(ago, ageMs), placeOf(each).outage];
+    const current: Note = [id, Math.min(ago, ageMs), outageOf(each)];
     return [[id, ageMs] as const, ...earlier.filter(([, at]) => at < ageMs), current];
   });
   return historyOf(notes);

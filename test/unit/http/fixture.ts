@@ -7,6 +7,7 @@ import type { ControlPort } from '../../../src/http/api/control/control-port.ts'
 import { createHttpApp, type HttpAppOptions } from '../../../src/http/app.ts';
 import type { JournalEntry } from '../../../src/memberlist/events/journal.ts';
 import type { MembershipPort } from '../../../src/memberlist/port/port.ts';
+import { byPlace, preferredServices } from '../../../src/memberlist/services/usable-services.ts';
 import { KeptVerdicts } from '../../../src/memberlist/verdict/kept-verdicts.ts';
 import { factsOf, type JudgedMember, type MemberFacts } from '../../../src/memberlist/verdict/member-facts.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
@@ -19,6 +20,7 @@ import {
 } from '../../../src/platform/security/reports.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
+import { hasMarks, placed, rowOf } from '../../helpers/memberlist/placed.ts';
 import { Rig } from '../memberlist/rig.ts';
 import { member, NOON, nodeStatus } from './members.ts';
 
@@ -27,7 +29,7 @@ export { member, NOON, nodeStatus };
 
 /** The members as views get them, without any verdict of an earlier read. */
 export function judged(members: readonly SourceMember[], now: number): readonly JudgedMember[] {
-  return new KeptVerdicts().judge(members, now);
+  return new KeptVerdicts().judge(members.map(placed), now);
 }
 
 /** The list for `/services`, which follows the members of a port. */
@@ -46,6 +48,11 @@ export function rigOf(port: FakePort): Rig {
       },
     },
   });
+  const orderOf = rig.list.orderOf.bind(rig.list);
+  rig.list.orderOf = (query) => {
+    if (!port.list.some(hasMarks)) return orderOf(query);
+    return byPlace(preferredServices(new Map(port.list.map((each) => [each.id, rowOf(each)])), port.nodeId, query));
+  };
   port.onList = (ids) => {
     for (const id of ids) rig.list.memberChanged(id);
     rig.list.update();
@@ -92,12 +99,12 @@ export class FakePort implements MembershipPort {
 
   members(): readonly JudgedMember[] {
     this.asked += 1;
-    return this.#verdicts.judge(this.list, this.clock.wall);
+    return this.#verdicts.judge(this.list.map(placed), this.clock.wall);
   }
 
   /** Reports the members that it has, as a node does at its start. */
   subscribe(listener: (id: NodeId, member: MemberFacts | undefined) => void): () => void {
-    for (const present of this.#list) listener(present.id, factsOf(present));
+    for (const present of this.#list) listener(present.id, factsOf(placed(present)));
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
@@ -134,7 +141,7 @@ export class FakePort implements MembershipPort {
   }
 
   #notify(id: NodeId, changed: SourceMember | undefined): void {
-    for (const listener of this.listeners) listener(id, changed && factsOf(changed));
+    for (const listener of this.listeners) listener(id, changed && factsOf(placed(changed)));
   }
 
   isRevoked(): boolean {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
-import { placeOf } from '../../../src/memberlist/services/judge.ts';
+import { outageOf } from '../../helpers/memberlist/placed.ts';
 import { READY, type Site, site } from '../../helpers/memberlist/sites.ts';
 import { FakePort, judged, MEMBERLIST, member, NOON, rigOf, setUp } from './fixture.ts';
 import { getPage, text, textOf } from './html.ts';
@@ -53,8 +53,8 @@ describe('the last resort of /services, here in brackets,', () => {
   });
 
   test('still counts as out in the history', () => {
-    expect(placeOf(site('public', 0)).outage).toMatchObject({ kind: 'failure' });
-    expect(placeOf(site('marked', 0)).outage).toMatchObject({ kind: 'failure' });
+    expect(outageOf(site('public', 0))).toMatchObject({ kind: 'failure' });
+    expect(outageOf(site('marked', 0))).toMatchObject({ kind: 'failure' });
   });
 
   test('is watched like any other entry', () => {

@@ -1,8 +1,8 @@
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import type { JournalEntry } from '../../../src/memberlist/events/journal.ts';
-import { placeOf } from '../../../src/memberlist/services/judge.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
+import { outageOf } from '../../helpers/memberlist/placed.ts';
 import { type FakePort, member, NOON, nodeStatus } from './fixture.ts';
 import { historyOf, type Note } from './outage-history.ts';
 
@@ -38,7 +38,7 @@ export function showScene(port: FakePort, size: number, scene: Scene): void {
     site(at, at === 0 || (scene === 'cutOff' && at > 1) ? ofPrimary[scene] : {}),
   );
   const [primary] = list;
-  const condition = scene === 'after' ? placeOf(site(0, ofPrimary.failure)).outage : primary && placeOf(primary).outage;
+  const condition = scene === 'after' ? outageOf(site(0, ofPrimary.failure)) : primary && outageOf(primary);
   const notes: Note[] = [...list.map(({ id }): Note => [id, 9 * DAY_MS]), ['eu', NOON - start, condition]];
   const history = historyOf(scene === 'after' ? [...notes, ['eu', MINUTE]] : notes);
   Object.assign(port, { nodeId: 'us', outages: (spanMs?: number) => history.read(spanMs) });

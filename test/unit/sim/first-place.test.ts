@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SidecarSpec } from '../../../sim/engine/host.ts';
 import type { Ingress } from '../../../sim/engine/ingress.ts';
-import { Target } from '../../../src/memberlist/services/urls/knowledge.ts';
+import { Target } from '../../../src/memberlist/services/urls/target.ts';
 import { replaced } from '../../helpers/sim/sabotage/sabotage.ts';
 import { Clusters } from '../../helpers/sim/sim-clusters.ts';
 
@@ -79,7 +79,7 @@ function withoutDoubts<Result>(run: () => Result): Result {
       function (this: Target, owner, mayReturn, now) {
         note.call(
           this,
-          owner.isListed && owner.doubt !== 'lostContact' ? { ...owner, doubt: 'none' } : owner,
+          owner.isOffered && owner.doubt !== 'lostContact' ? { ...owner, doubt: 'none' } : owner,
           mayReturn,
           now,
         );

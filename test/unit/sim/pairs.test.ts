@@ -3,12 +3,12 @@ import { describe, expect, it, vi } from 'vitest';
 import { allCases } from '../../../sim/pairs/cases.ts';
 import { violationsOf } from '../../../sim/pairs/judge.ts';
 import { play } from '../../../sim/pairs/play.ts';
+import { FailureCause } from '../../../src/checks/pod/failure-cause.ts';
+import { UrlKnowledge } from '../../../src/memberlist/services/urls/knowledge.ts';
 import { Prober } from '../../../src/memberlist/services/urls/prober.ts';
 import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
 import { Round } from '../../../src/memberlist/services/urls/round.ts';
-import { Target } from '../../../src/memberlist/services/urls/knowledge.ts';
 import { UrlHealth } from '../../../src/memberlist/services/urls/url-health.ts';
-import { FailureCause } from '../../../src/checks/pod/failure-cause.ts';
 import { both, replaced } from '../../helpers/sim/sabotage/sabotage.ts';
 
 const SEED = Number(process.env['FUZZ_SEED'] ?? 1);
@@ -132,7 +132,7 @@ describe('pairs of events', () => {
       name: '3x2p:gossipCut@us/inside/uplink@us',
       rule: 'no false failure',
       plant: () => {
-        const spy = vi.spyOn(Target.prototype, 'failsWithoutProof', 'get').mockReturnValue(false);
+        const spy = vi.spyOn(UrlKnowledge.prototype, 'failsWithoutProof', 'get').mockReturnValue(false);
         return () => spy.mockRestore();
       },
     },
@@ -142,7 +142,7 @@ describe('pairs of events', () => {
       rule: 'first place',
       plant: () =>
         replaced(
-          Target.prototype,
+          UrlKnowledge.prototype,
           'findingOf',
           () =>
             ({ outcome }) =>
@@ -156,7 +156,7 @@ describe('pairs of events', () => {
       plant: () =>
         both(
           replaced(Prober.prototype, 'follow', () => () => []),
-          replaced(Round.prototype, 'advance', () => () => Number.POSITIVE_INFINITY),
+          replaced(Round.prototype, 'advance', () => () => ({ nextAt: Number.POSITIVE_INFINITY })),
         ),
     },
     {
@@ -174,7 +174,9 @@ describe('pairs of events', () => {
       name: '3x1us:badGateway@eu/inside/refused@eu',
       rule: 'present cause',
       plant: () => {
-        const spy = vi.spyOn(Target.prototype, 'isExpected', 'get').mockImplementation(function (this: Target) {
+        const spy = vi.spyOn(UrlKnowledge.prototype, 'isExpected', 'get').mockImplementation(function (
+          this: UrlKnowledge,
+        ) {
           return this.baseline.usual !== undefined;
         });
         return () => spy.mockRestore();
@@ -234,10 +236,10 @@ function withoutTolerance(): () => void {
 function withoutWitnesses(): () => void {
   const witness = Object.assign(new Reach(), { reachedAt: Number.POSITIVE_INFINITY });
   return replaced(
-    Target.prototype,
+    UrlKnowledge.prototype,
     'take',
     (take) =>
-      function (this: Target, request, reply, neighbours, uplinkAt, now) {
+      function (this: UrlKnowledge, request, reply, neighbours, uplinkAt, now) {
         return take.call(this, request, reply, { ...neighbours, witnesses: [witness] }, uplinkAt, now);
       },
   );

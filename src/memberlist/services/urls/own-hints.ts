@@ -1,6 +1,6 @@
 import type { Now } from '../../../base/brands.ts';
 import type { UrlHint } from '../../../base/metadata.ts';
-import type { Target } from './knowledge.ts';
+import type { Target } from './target.ts';
 
 /**
  * A pod may report this many faults at once, and regains one in `regainMs`. Each hint makes all agents send requests,
@@ -16,19 +16,19 @@ export class OwnHints {
   #fullAt = Number.NEGATIVE_INFINITY;
 
   /** Returns the hint to publish after a reply of the member's own URL, if one is due. */
-  after(own: Target, now: Now): UrlHint | undefined {
+  after({ known: own, schedule }: Target, now: Now): UrlHint | undefined {
     const { owner, health, baseline, run } = own;
     const hint = { id: Math.max(Math.floor(now.wall), (owner.hint?.id ?? 0) + 1), url: own.key };
     if (health.fault === undefined) {
       this.#isReported = false;
       // The fault in the record may be that of a pod that has ended, or that cannot reach the ingress.
-      return own.isSaidToFail && own.hasJustWorked && own.alertedAt === undefined
+      return own.isSaidToFail && own.hasJustWorked && schedule.alertedAt === undefined
         ? { ...hint, works: true }
         : undefined;
     }
     this.#isReported ||= own.isSaidToFail;
     // During a doubt, the others request the URL anyway.
-    const isNews = !this.#isReported && owner.isListed && owner.doubt === 'none' && run.last?.countsAtRest === true;
+    const isNews = !this.#isReported && owner.isOffered && owner.doubt === 'none' && run.last?.countsAtRest === true;
     if (!isNews || baseline.usual === undefined || !this.#spend(now.monotonic)) return undefined;
     this.#isReported = true;
     return { ...hint, works: false };

@@ -5,11 +5,13 @@ import { Fingerprint } from '../../../store/fingerprint.ts';
 import type { Effect, Probe } from '../contract.ts';
 import { Budget } from './budget.ts';
 import { isFromSite } from './findings.ts';
+import type { UrlKnowledge } from './knowledge.ts';
 import { neighboursOf } from './neighbours.ts';
 import { OwnHints } from './own-hints.ts';
+import type { UrlOwner } from './owner.ts';
 import { restPauseMs, type Turn, timeoutMsOf, turnsOf } from './pace.ts';
 import { Round } from './round.ts';
-import { Target, type UrlOwner } from './knowledge.ts';
+import { Target } from './target.ts';
 import { type StoredWatch, WatchMemory } from './watch-memory.ts';
 
 /** How many entries of each list are watched, not counting those that have failed, and how many of all lists. */
@@ -19,7 +21,7 @@ const MAX_OPEN = 8;
 
 /**
  * Probes the URLs of all listed members in a {@link Round}, and more often the agent's own and those that lead readers'
- * lists, are in doubt or have failed. {@link turnsOf} says when a probe is due, and each {@link Target} judges its
+ * lists, are in doubt or have failed. {@link turnsOf} says when a probe is due, and each {@link UrlKnowledge} judges its
  * replies. The methods that take news return the members whose URL has another verdict.
  */
 export class Prober {
@@ -45,13 +47,13 @@ export class Prober {
     this.#rank = Fingerprint.of(ownId, 0, 0, '', Fingerprint.NONE).low / 2 ** 32;
   }
 
-  of(url: string | undefined): Target | undefined {
-    return this.#targets.get(url ?? '');
+  knownOf(url: string | undefined): UrlKnowledge | undefined {
+    return this.#of(url)?.known;
   }
 
-  /** The members that `/services` has. Only they count towards the size of the mesh. */
-  get listed(): readonly (readonly [NodeId, Target])[] {
-    return [...this.#targets.values()].flatMap((target) => target.listedIds.map((id) => [id, target] as const));
+  /** The members that offer their servers. Only they count towards the size of the mesh. */
+  get offered(): readonly (readonly [NodeId, Target])[] {
+    return [...this.#targets.values()].flatMap((target) => target.offeredIds.map((id) => [id, target] as const));
   }
 
   /** @param mayReturn whether readers may have missed the member */
@@ -59,12 +61,12 @@ export class Prober {
     if (JSON.stringify(before) === JSON.stringify(owner)) return [];
     const { monotonic } = now;
     this.#hasNews = true;
-    const previous = this.of(before?.url);
+    const previous = this.#of(before?.url);
     const left = before?.url === owner?.url ? [] : this.#release(before, monotonic);
     if (owner === undefined) return left;
-    const target = this.of(owner.url) ?? this.#add(owner, previous, monotonic);
+    const target = this.#of(owner.url) ?? this.#add(owner, previous, monotonic);
     const ids = this.#noticing(target, () => target.noteOwner(owner, mayReturn, monotonic));
-    if (before?.isListed === true && !target.owner.isListed) this.#unwatch(target);
+    if (before?.isOffered === true && !target.owner.isOffered) this.#unwatch(target);
     if (owner.isOutOnPurpose) this.#remember(target, now);
     return [...left, ...ids];
   }
@@ -81,19 +83,19 @@ export class Prober {
   isNews(before: UrlOwner | undefined, owner: UrlOwner | undefined): boolean {
     if (owner === undefined || owner.isLocal) return false;
     if (before !== undefined && owner.hint !== undefined && owner.hint.id !== before.hint?.id) return true;
-    if (this.of(owner.url)?.isKnown !== true) return false;
-    return before?.isListed !== owner.isListed || (before.doubt === 'question') !== (owner.doubt === 'question');
+    if (this.knownOf(owner.url)?.isKnown !== true) return false;
+    return before?.isOffered !== owner.isOffered || (before.doubt === 'question') !== (owner.doubt === 'question');
   }
 
   adopt(watch: StoredWatch, now: Now): readonly NodeId[] {
     const newer = this.memory.adopt(watch);
     return [...this.#targets.values()].flatMap((target) => {
-      const known = newer.get(target.key);
-      if (known === undefined) return [];
+      const stored = newer.get(target.known.key);
+      if (stored === undefined) return [];
       this.#hasNews = true;
-      const ids = this.#noticing(target, () => target.adopt(known, now.monotonic));
+      const ids = this.#noticing(target, () => target.known.adopt(stored, now.monotonic));
       // The stored entry may only seem later, because its writer's clock was ahead.
-      if (known.fault === undefined && target.responds === false) this.#remember(target, now);
+      if (stored.fault === undefined && target.known.responds === false) this.#remember(target, now);
       return ids;
     });
   }
@@ -101,9 +103,9 @@ export class Prober {
   /** Watches the first entries of these lists from now on. */
   follow(lists: readonly (readonly string[])[], now: number): readonly Effect[] {
     const ranked = lists.flatMap((list) => {
-      const targets = list.flatMap((url) => this.of(url) ?? []);
-      targets[0]?.lead();
-      const working = targets.filter(({ health, owner }) => health.fault === undefined || !owner.isListed);
+      const targets = list.flatMap((url) => this.#of(url) ?? []);
+      if (targets[0] !== undefined) targets[0].schedule.hasLed = true;
+      const working = targets.filter(({ known, owner }) => known.health.fault === undefined || !owner.isOffered);
       return working.slice(0, WATCHED.perList).map((target, rank) => ({ target, rank }));
     });
     // The leader of an older list matters more than the third entry of the latest.
@@ -111,7 +113,7 @@ export class Prober {
     const before = this.#leading;
     this.#leading = [...new Set(leaders)].slice(0, WATCHED.inAll);
     this.#hasNews ||= leaders.length > 0;
-    for (const target of this.#leading) if (target.lastProbe === undefined) target.hasten('news');
+    for (const { schedule } of this.#leading) if (schedule.lastProbe === undefined) schedule.hurry = 'news';
     return this.#leading.every((target) => before.includes(target)) ? [] : this.#timer(now);
   }
 
@@ -125,26 +127,28 @@ export class Prober {
   run(now: number): readonly Effect[] {
     if (!this.#hasNews && now < this.#wakeAt) return [];
     this.#hasNews = false;
-    const { listed } = this;
+    const { offered } = this;
     const isOwed = (target: Target): boolean =>
-      !target.hasLed && target.health.fault === undefined && !this.#isWatched(target);
-    let wakeAt = this.#round.advance(
-      listed.filter(([, target]) => isOwed(target)),
+      !target.schedule.hasLed && target.known.health.fault === undefined && !this.#isWatched(target);
+    const round = this.#round.advance(
+      offered.filter(([, target]) => isOwed(target)),
       now,
     );
+    if (round.due !== undefined) round.due.schedule.hurry = 'round';
+    let wakeAt = round.nextAt;
     const effects: Effect[] = this.#hint === undefined ? [] : [{ kind: 'hint', hint: this.#hint }];
     this.#hint = undefined;
-    const open = new Set(this.#targets.values().filter((target) => target.open.size > 0));
+    const open = new Set(this.#targets.values().filter((target) => target.schedule.open.size > 0));
     const first = (target: Target): number => Number(this.#isFirstServed(target));
-    const waiting = this.#inOrder.filter((target) => this.#turnsOf(target, listed.length).length > 0);
+    const waiting = this.#inOrder.filter((target) => this.#turnsOf(target, offered.length).length > 0);
     for (const target of waiting.toSorted((a, b) => first(b) - first(a) || rankOf(a) - rankOf(b))) {
       if (open.size >= MAX_OPEN && !open.has(target)) continue;
-      const due = this.#turnsOf(target, listed.length).find(({ at }) => at <= now);
+      const due = this.#turnsOf(target, offered.length).find(({ at }) => at <= now);
       if (due !== undefined) {
         effects.push({ kind: 'probe', probe: this.#start(target, due.costMs, now) });
         open.add(target);
       }
-      wakeAt = Math.min(wakeAt, ...this.#turnsOf(target, listed.length).map(({ at }) => at));
+      wakeAt = Math.min(wakeAt, ...this.#turnsOf(target, offered.length).map(({ at }) => at));
     }
     return [...effects, ...this.#timer(wakeAt)];
   }
@@ -152,28 +156,42 @@ export class Prober {
   /** @param uplinkAt when this agent's uplink has last worked */
   take(probe: Probe, reply: UrlReply, uplinkAt: number, time: Now): { ids: readonly NodeId[]; showsUplink: boolean } {
     const now = time.monotonic;
-    const target = this.of(probe.url);
+    const target = this.#of(probe.url);
     this.#hasNews = true;
-    if (target?.end(probe, reply, now) !== true) return { ids: [], showsUplink: false };
-    const pauseMs = restPauseMs(this.listed.length);
-    const hadFault = target.responds === false;
+    if (target?.schedule.end(probe, now) !== true || !target.known.isNews(probe, reply))
+      return { ids: [], showsUplink: false };
+    const { known, schedule } = target;
+    const pauseMs = restPauseMs(this.offered.length);
+    const hadFault = target.known.responds === false;
     const ids = this.#noticing(target, () => {
-      target.reach.note(reply.outcome, probe.startedAt, now, 2 * pauseMs);
-      const since = Math.max(Math.min(target.run.startedAt, probe.startedAt), now - pauseMs);
-      target.take(probe, reply, neighboursOf(target, reply, this.#inOrder, since), uplinkAt, now);
+      known.reach.note(reply.outcome, probe.startedAt, now, 2 * pauseMs);
+      const since = Math.max(Math.min(known.run.startedAt, probe.startedAt), now - pauseMs);
+      const neighbours = neighboursOf(target, reply, this.#inOrder, since);
+      for (const other of neighbours.wants) other.schedule.hurry = 'witness';
+      const { finding, missingFailures } = known.take(probe, reply, neighbours, uplinkAt, now);
+      schedule.follow(probe, reply, finding, missingFailures);
     });
     this.#remember(target, time);
-    if (target.responds === false && !hadFault) this.#budget.noteOutage(target.owner.id, true, now);
+    if (target.known.responds === false && !hadFault) this.#budget.noteOutage(target.owner.id, true, now);
     if (target.owner.isLocal) this.#hint = this.#ownHints.after(target, time);
-    return { ids, showsUplink: !target.owner.isLocal && isFromSite(target.findingOf(reply), target.isHttps) };
+    return { ids, showsUplink: !target.owner.isLocal && isFromSite(known.findingOf(reply), known.isHttps) };
   }
 
-  /** Like {@link Target.noticing}. The first URL that works also concerns those that never have. */
+  #of(url: string | undefined): Target | undefined {
+    return this.#targets.get(url ?? '');
+  }
+
+  /**
+   * Makes a change, and returns the URL's members if anything has changed that their rows depend on. The first URL that
+   * works also concerns those that never have.
+   */
   #noticing(target: Target, change: () => void): readonly NodeId[] {
-    const ids = target.noticing(change);
-    if (this.hasAnyWorked || target.baseline.usual === undefined) return ids;
+    const before = target.known.summary;
+    change();
+    const ids = target.known.summary === before ? [] : target.ids;
+    if (this.hasAnyWorked || target.known.baseline.usual === undefined) return ids;
     this.hasAnyWorked = true;
-    return [...ids, ...this.listed.flatMap(([id, { keepsMissing }]) => (keepsMissing ? id : []))];
+    return [...ids, ...this.offered.flatMap(([id, { known }]) => (known.keepsMissing ? id : []))];
   }
 
   /** All URLs, the watched ones first. */
@@ -182,13 +200,13 @@ export class Prober {
   }
 
   #isWatched(target: Target): boolean {
-    return (target.owner.isLocal && target.owner.isListed) || this.#leading.includes(target);
+    return (target.owner.isLocal && target.owner.isOffered) || this.#leading.includes(target);
   }
 
   /** Whether the URL's probes come first: it is watched, is a leader that has failed, or is asked as a witness. */
   #isFirstServed(target: Target): boolean {
-    const isTroubled = target.health.fault !== undefined || target.owner.doubt === 'question';
-    return this.#isWatched(target) || target.hurry === 'witness' || (target.hasLed && isTroubled);
+    const isTroubled = target.known.health.fault !== undefined || target.owner.doubt === 'question';
+    return this.#isWatched(target) || target.schedule.hurry === 'witness' || (target.schedule.hasLed && isTroubled);
   }
 
   /** The turns of a URL, as late as the budget demands. */
@@ -202,36 +220,39 @@ export class Prober {
   }
 
   #start(target: Target, costMs: number, now: number): Probe {
-    const { id, doubt } = target.owner;
-    const hasFault = target.responds === false;
+    const { id, url, doubt } = target.owner;
+    const hasFault = target.known.responds === false;
     // A single timeout counts only in the first probe for a while. One bad pod keeps asking, and over a lossy link one
     // of the many probes that follow would time out.
     const isNewQuestion = doubt === 'question' && !hasFault;
     const isDecisive = isNewQuestion && this.#budget.isCalm(id, now);
     if (isNewQuestion) this.#budget.noteOutage(id, false, now);
     this.#budget.spend(id, costMs, { hasDoubt: doubt !== 'none', hasFault }, now);
-    return target.start(timeoutMsOf(target), isDecisive, now);
+    const planned = { url, startedAt: now, timeoutMs: timeoutMsOf(target), doubt, isDecisive };
+    return target.schedule.start(planned, (target.known.health.fault?.passes ?? 0) > 0);
   }
 
   #add(owner: UrlOwner, previous: Target | undefined, now: number): Target {
     const target = new Target(owner);
-    const known = this.memory.get(target.key);
-    if (known !== undefined) target.adopt(known, now);
-    if (previous !== undefined) target.replace(previous, now);
+    const { known, schedule } = target;
+    const stored = this.memory.get(known.key);
+    if (stored !== undefined) known.adopt(stored, now);
+    if (previous !== undefined && known.replace(previous.known).needsProbe) schedule.alertedAt = now;
     this.#targets.set(owner.url, target);
     return target;
   }
 
-  #remember({ key, baseline, health, hasLed }: Target, { wall }: Now): void {
+  #remember({ known: { key, baseline, health }, schedule: { hasLed } }: Target, { wall }: Now): void {
     const fault = health.fault && { reply: health.fault.reply, isFirm: health.fault.isFirm };
     this.memory.remember(key, { usual: baseline.usual, fault }, hasLed, wall);
   }
 
   #release(owner: UrlOwner | undefined, now: number): readonly NodeId[] {
-    const target = this.of(owner?.url);
+    const target = this.#of(owner?.url);
     if (owner === undefined || target === undefined) return [];
-    const others = target.release(owner.id, now);
-    if (others.length === 0 && this.#targets.delete(target.url)) this.#unwatch(target);
+    target.release(owner.id, now);
+    const others = target.ids;
+    if (others.length === 0 && this.#targets.delete(owner.url)) this.#unwatch(target);
     this.#hasNews = true;
     return others;
   }
@@ -248,6 +269,6 @@ export class Prober {
 }
 
 /** A failure that waits to be confirmed comes first, and then the URL whose last probe is the oldest. */
-function rankOf({ run, responds, lastProbe }: Target): number {
+function rankOf({ known: { run, responds }, schedule: { lastProbe } }: Target): number {
   return run.last !== undefined && responds !== false ? -1 : (lastProbe?.startedAt ?? 0);
 }

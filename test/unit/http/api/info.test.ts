@@ -29,6 +29,7 @@ describe('the node info', () => {
       authServer: { status: 'NONE' },
       readiness: { status: 'ready' },
       incomplete: false,
+      prefer: '',
       members: { total: 5, healthy: 2, suspected: 1, dead: 1, left: 1, indirect: 1 },
       startedAt: new Date(NOON).toISOString(),
       software: { muster: '1.2.3', node: process.version },

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import { PLACES } from '../../../../src/memberlist/services/row.ts';
+import { PLACES } from '../../../../src/memberlist/services/place.ts';
 import { keyOf } from '../../../../src/memberlist/services/urls/watch-memory.ts';
 import { member, NOON } from '../../http/members.ts';
 import { RUNS } from '../random-events.ts';
@@ -36,6 +36,7 @@ const event = fc.oneof(
   { weight: 2, arbitrary: fc.record({ id: peer, state: fc.constantFrom('healthy', 'asking'), metadata }) },
   fc.record({ id: fc.constant('own'), state: fc.constantFrom('healthy', 'asking'), metadata }),
   fc.record({ removed: peer }),
+  fc.record({ signed: fc.subarray(PEERS, { maxLength: 1 }) }),
   { weight: 4, arbitrary: fc.record({ urls: fc.subarray([...PEERS, 'own', 'new'], { minLength: 1 }), reply }) },
   fc.record({ list: fc.shuffledSubarray(PEERS) }),
   fc.record({ isSilent: rarely }),
@@ -75,6 +76,7 @@ function apply(readers: TwinReaders, next: Event): void {
   else if ('list' in next) readers.take({ kind: 'read', lists: [next.list.map(urlOf)] });
   else {
     if ('isSilent' in next) readers.isSilent = next.isSilent;
+    else if ('signed' in next) readers.maintenances = new Map(next.signed.map((id) => [nodeId(id), 'signed']));
     else readers.status = { ...readers.status, ...next.status } as TwinReaders['status'];
     readers.update();
   }

@@ -21,6 +21,7 @@ export class TwinReaders {
   status: AgentStatus = { isInMesh: true, isServing: true, isolated: false, reliesOnCalls: false, lastContact: 0 };
   /** Whether gossip brings no message. */
   isSilent = false;
+  maintenances: ReadonlyMap<NodeId, string> = new Map();
   /** What each URL does. By default it returns 200. */
   readonly urls = new Map<string, Behaviour>();
   /** The places, contacts, presences and blames that any row has had. */
@@ -33,7 +34,7 @@ export class TwinReaders {
   /** Lets the node take a step, in which these members have changed. */
   update(records: ReadonlyMap<NodeId, SourceMember | undefined> = new Map()): void {
     if (!this.isSilent && !this.status.isolated) this.status = { ...this.status, lastContact: this.#now };
-    this.take({ kind: 'node', status: this.status, records });
+    this.take({ kind: 'node', status: this.status, records, maintenances: this.maintenances });
   }
 
   /** Lets time pass. The node takes a step in each cycle. */
