@@ -1,5 +1,6 @@
 import type { NodeId, Now } from '../../base/brands.ts';
 import type { ApiServerHealth } from '../../base/metadata.ts';
+import type { ServiceObservations } from '../../base/service-causes.ts';
 import type { CheckResult } from '../../base/steady-health.ts';
 import type { Input } from '../../gossip/contract/input.ts';
 import type { SharedRecord } from '../../gossip/contract/view.ts';
@@ -108,10 +109,29 @@ export interface PodTime {
   after(ms: number, run: () => void): () => void;
 }
 
+/** What a pod knows about itself that its member's record does not say. The memberlist adds it to the local member. */
+export interface PodFindings {
+  readonly isCopy: boolean;
+  readonly lastCheckFailure: string | undefined;
+  /** Whether other pods or a public check may find something else than this pod's check. */
+  readonly othersMayDiffer: boolean;
+}
+
+/** What a pod has published, and why. */
+export interface Publication {
+  readonly fields: ServiceObservations;
+  /** The health of this pod's server, which the fields may leave out. */
+  readonly health: ApiServerHealth | undefined;
+  /** The failed check that explains why the server is not ready, or is in doubt. */
+  readonly failure: ServerFinding | undefined;
+}
+
 /** All that a pod needs from outside. The agent and the simulator each provide it. */
 export interface PodRuntime extends PodTime {
-  /** Puts the health of the server into the node's own metadata. The health may be the same as in the last call. */
-  publish(service: ApiServerHealth | undefined): void;
+  /** Puts the fields into the node's own metadata. They may be the same as in the last call. */
+  observe(fields: ServiceObservations): void;
+  /** Called after each call of {@link observe}, for the log. */
+  published?(publication: Publication): void;
   /** Called after each regular check of the server, when its result has been published. */
   checked?(found: ServerFinding): void;
   /** Returns `GossipCore.sharedRecord`, which is undefined for a single agent. */

@@ -1,13 +1,26 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { SiblingVerdict } from '../../gossip/contract/input.ts';
-import type { Check, PodRuntime, PodService, ServerFinding, SiblingRequest, SiblingResponse } from './contract.ts';
+import { serviceFieldsOf } from '../../wire/service-fields.ts';
+import type {
+  Check,
+  PodFindings,
+  PodRuntime,
+  PodService,
+  PublicRequest,
+  PublicResponse,
+  ServerFinding,
+  SiblingRequest,
+  SiblingResponse,
+} from './contract.ts';
 import { CopyCheck, type PodRole } from './copy-check.ts';
+import { JointCheck } from './joint-check.ts';
 import { News } from './news.ts';
 import { type PodSettings, ServerChecks } from './server-checks.ts';
-import { DEFAULT_TOLERANCE_MS } from './service-health.ts';
+import { DEFAULT_TOLERANCE_MS, type ServerState } from './service-health.ts';
 import { ServicePoll } from './service-poll.ts';
 import { Siblings } from './siblings.ts';
 import { Timers } from './timers.ts';
+import { verdictOf } from './verdict.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** How long the first calls to the siblings may take before the pod asks its question in the record. */
@@ -28,6 +41,15 @@ interface UnreadyPeriod {
   decided?: (() => void) | undefined;
 }
 
+/** The state of the server as it was first published with its present status and message. */
+interface Published {
+  readonly state: ServerState;
+  /** The failed check that the message is about. Later checks may have failed with another status. */
+  readonly failure?: ServerFinding | undefined;
+}
+
+const NOTHING_PUBLISHED: Published = { state: { name: 'starting' } };
+
 /**
  * Makes an agent's decisions from the checks of its server and the calls to its siblings, which are the other pods of
  * the same member (docs/internals/replicas.md). Like the core, it has no clock or I/O of its own, so the simulator runs
@@ -35,20 +57,25 @@ interface UnreadyPeriod {
  */
 export class Pod {
   readonly #runtime: PodRuntime;
+  readonly #isReplica: boolean;
   readonly #timers: Timers;
+  readonly #joint: JointCheck;
   readonly #checks: ServerChecks;
   readonly #siblings: Siblings | undefined;
   readonly #poll: ServicePoll | undefined;
   readonly #news: News | undefined;
   readonly #copy: CopyCheck | undefined;
   #isRunning = false;
+  #published = NOTHING_PUBLISHED;
   #unreadyPeriod: UnreadyPeriod | undefined;
 
   constructor(runtime: PodRuntime, settings: PodSettings) {
     this.#runtime = runtime;
+    this.#isReplica = settings.isReplica;
     this.#timers = new Timers(runtime);
-    this.#checks = new ServerChecks(runtime, this.#timers, settings, (health) => {
-      runtime.publish(health);
+    this.#joint = new JointCheck(runtime, () => this.#askSiblings());
+    this.#checks = new ServerChecks(runtime, this.#timers, settings, (state) => {
+      this.#publish(state);
       this.review();
     });
     if (runtime.siblings === undefined) return;
@@ -75,44 +102,50 @@ export class Pod {
     return this.#siblings?.isUnlisted === true;
   }
 
-  /** See {@link ServerChecks.failure}. */
-  get failure(): ServerFinding | undefined {
-    return this.#checks.failure;
+  /** Whether the pod knows if its member's service works. That takes a check's result, and a ready sibling's record. */
+  get knowsService(): boolean {
+    return this.#joint.hasResult && !this.#awaitsRecord;
   }
 
-  /** See {@link ServerChecks.onlyTimesOut}. */
-  get onlyTimesOut(): boolean {
-    return this.#checks.onlyTimesOut;
+  /** The findings, or undefined if the pod has nothing to add to the record. */
+  get findings(): PodFindings | undefined {
+    const { isCopy } = this;
+    const { failure } = this.#checks;
+    if (!isCopy && failure === undefined) return undefined;
+    return { isCopy, lastCheckFailure: failure?.message, othersMayDiffer: this.#isReplica || this.#joint.hasPublic };
   }
 
-  /** Whether a sibling has a working server, but this new pod still lacks the record that says so. */
-  get awaitsRecord(): boolean {
-    const reports = this.#siblings?.reports ?? [];
-    if (this.#checks.service === 'ready' || !reports.some(({ service }) => service === 'ready')) return false;
-    return this.#runtime.record()?.isPending === true;
-  }
-
-  /** Whether a sibling's server passes the check in its pod, and fails the public one. See {@link askSiblings}. */
-  get siblingFailsOnlyInPublic(): boolean {
-    return this.#siblings?.reports.some(({ failsOnlyInPublic }) => failsOnlyInPublic) === true;
-  }
-
-  /** Asks the siblings about their servers, unless the pod does so anyway because the record says `READY`. */
-  askSiblings(): void {
-    if (this.#isRunning && this.#unreadyPeriod === undefined) this.#siblings?.callEach(() => undefined);
+  /** Whether the pod calls its siblings, and has no working server of its own. */
+  get reliesOnCalls(): boolean {
+    return this.#siblings !== undefined && this.#published.state.name !== 'ready';
   }
 
   /**
-   * Sets the check of the server, and how long it may fail. If `check` is a different function than before, the checks
+   * Sets the check in the pod, and how long it may fail. If `check` is a different function than before, the checks
    * start anew.
    */
   configure(check: Check | undefined, toleranceMs = DEFAULT_TOLERANCE_MS): void {
-    this.#checks.configure(check, toleranceMs);
+    if (check === undefined) this.#published = NOTHING_PUBLISHED;
+    this.#checks.configure(this.#joint.around(check), toleranceMs);
   }
 
-  /** See {@link ServerChecks.hasten}. */
-  checkNow(): void {
-    this.#checks.hasten();
+  /** Begins a public check, which replaces an earlier one. `onResult` gets each result that counts. */
+  startPublicCheck<Result extends PublicResponse>(
+    request: PublicRequest<Result>,
+    onResult?: (result: Result) => void,
+  ): void {
+    this.#joint.startPublic({
+      isReady: this.#published.state.name === 'ready',
+      request,
+      onResult: (result, hasChanged) => {
+        onResult?.(result);
+        if (hasChanged) this.#checks.hasten();
+      },
+    });
+  }
+
+  stopPublicCheck(): void {
+    this.#joint.removePublic();
   }
 
   /** Tells the siblings that the service of another member has changed. See {@link News}. */
@@ -167,7 +200,7 @@ export class Pod {
         service,
         versions: this.#poll?.published,
         ownsAddress: this.#copy?.ownsAddress,
-        failsOnlyInPublic: (service !== 'ready' && this.failure?.isPublic) || undefined,
+        failsOnlyInPublic: (service !== 'ready' && this.#checks.failure?.isPublic) || undefined,
       });
     if (this.isCopy) respond({ ...siblings.identity, service: 'unsure' });
     else this.#checks.confirm(report);
@@ -190,11 +223,13 @@ export class Pod {
     });
     const period = { decided };
     this.#unreadyPeriod = period;
-    this.#runtime.publish(undefined);
+    this.#publish({ name: 'stopping' });
     this.#consultSiblings(period);
   }
 
+  /** Stops all checks, and leaves the published fields as they are. */
   stop(): void {
+    this.#joint.stop();
     this.#isRunning = false;
     this.#unreadyPeriod = undefined;
     this.#checks.stop();
@@ -203,6 +238,38 @@ export class Pod {
 
   get #role(): PodRole {
     return this.#copy?.role ?? 'member';
+  }
+
+  /** Whether a sibling has a working server, but this new pod still lacks the record that says so. */
+  get #awaitsRecord(): boolean {
+    const reports = this.#siblings?.reports ?? [];
+    if (this.#checks.service === 'ready' || !reports.some(({ service }) => service === 'ready')) return false;
+    return this.#runtime.record()?.isPending === true;
+  }
+
+  #publish(next: ServerState): void {
+    const { failure, onlyTimesOut } = this.#checks;
+    const { health: last } = this.#published.state;
+    // A new time alone is not worth a new version of the record.
+    const isRepeated =
+      last !== undefined && last.status === next.health?.status && last.message === next.health.message;
+    if (!isRepeated) this.#published = { state: next, failure };
+    const { state } = this.#published;
+    const verdict = verdictOf({
+      state,
+      failure: this.#published.failure,
+      onlyTimesOut,
+      passesPublicCheck: this.#joint.passesPublic,
+      siblingFailsOnlyInPublic: this.#siblings?.reports.some(({ failsOnlyInPublic }) => failsOnlyInPublic) === true,
+    });
+    const fields = serviceFieldsOf(verdict);
+    this.#runtime.observe(fields);
+    this.#runtime.published?.({ fields, health: state.health, failure });
+  }
+
+  /** Asks the siblings about their servers, unless the pod does so anyway because the record says `READY`. */
+  #askSiblings(): void {
+    if (this.#isRunning && this.#unreadyPeriod === undefined) this.#siblings?.callEach(() => undefined);
   }
 
   #consultSiblings(period: UnreadyPeriod): void {

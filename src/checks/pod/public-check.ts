@@ -29,7 +29,7 @@ const START_MS = 120_000;
 const STEADY_PASSES = 12;
 const PENDING: ServerFinding = { status: 'UNKNOWN', message: `${PUBLIC_CAUSE} has not been checked yet` };
 
-interface PublicCheckOptions<Result> {
+export interface PublicCheckOptions<Result> {
   /**
    * Whether the service is already `READY`. If so, it stays ready until the new check fails. Otherwise the check must
    * pass first.

@@ -1,7 +1,6 @@
 import type { UnixMillis } from '../../base/brands.ts';
-import type { ApiServerHealth } from '../../base/metadata.ts';
 import type { Check, PodRuntime, PodService, ServerFinding } from './contract.ts';
-import { SteadyServiceHealth } from './service-health.ts';
+import { type ServerState, SteadyServiceHealth } from './service-health.ts';
 import type { Timers } from './timers.ts';
 
 const INTERVAL_MS = 1_000;
@@ -38,7 +37,7 @@ export class ServerChecks {
   readonly #runtime: ChecksRuntime;
   readonly #timers: Timers;
   readonly #settings: PodSettings;
-  readonly #publish: (health: ApiServerHealth | undefined) => void;
+  readonly #publish: (state: ServerState) => void;
   #health: SteadyServiceHealth;
   /** The configured check. Each change makes a new object, by which a check in progress sees that it is outdated. */
   #target: { readonly check: Check } | undefined;
@@ -59,12 +58,7 @@ export class ServerChecks {
   /** The callbacks that wait for the check that an alarm has brought forward. */
   #alarmed: ((service: PodService) => void)[] | undefined;
 
-  constructor(
-    runtime: ChecksRuntime,
-    timers: Timers,
-    settings: PodSettings,
-    publish: (health?: ApiServerHealth) => void,
-  ) {
+  constructor(runtime: ChecksRuntime, timers: Timers, settings: PodSettings, publish: (state: ServerState) => void) {
     this.#runtime = runtime;
     this.#timers = timers;
     this.#settings = settings;
@@ -160,7 +154,7 @@ export class ServerChecks {
     if (this.#target === undefined || this.#isStopping || this.#health.isOutdated) return false;
     this.#health.outdate();
     this.#restart(this.#target.check);
-    this.#publish(this.#health.current);
+    this.#publish(this.#health.state);
     return true;
   }
 
@@ -233,7 +227,7 @@ export class ServerChecks {
     const isCurrent = (): boolean => !this.#isStopping && target === this.#target && !this.noticeFreeze();
     const cancelDoubt = this.#timers.after(OVERDUE_MS + 3 * usualMs(this.#tookMs), () => {
       if (!isCurrent()) return;
-      this.#isInDoubt ||= this.service === 'ready' && this.#health.whileOverdue === undefined;
+      this.#isInDoubt ||= this.service === 'ready' && this.#health.whileOverdue.name === 'asking';
       this.#publish(this.#health.whileOverdue);
     });
     target.check(CHECK_TIMEOUT_MS, (found) => {
@@ -242,15 +236,15 @@ export class ServerChecks {
       const wasInDoubt = this.#isInDoubt;
       this.#isInDoubt = false;
       // The tolerance begins with the first failed check, so the question must begin anew.
-      if (wasInDoubt) this.#publish(this.#health.current);
+      if (wasInDoubt) this.#publish(this.#health.state);
       const { monotonic, wall } = this.#runtime.now();
       this.#hasTimedOut = found.isTimeout === true;
       if (found.status === 'READY') this.#tookMs = [...this.#tookMs, monotonic - startedAt].slice(-REMEMBERED_CHECKS);
-      const health = this.#health.take(found, monotonic, wall);
+      const state = this.#health.take(found, monotonic, wall);
       const pause = this.#pauseMs;
       this.#cancelNext = this.#timers.after(this.#hasTimedOut ? 0 : pause, () => this.hasten());
       this.#dueAt = monotonic + pause;
-      this.#publish(health);
+      this.#publish(state);
       this.#runtime.checked?.(found);
       this.#endAlarm(true);
     });

@@ -32,6 +32,22 @@ const CAUSE_MS = 10_000;
  */
 const AFTER_DRAIN_MS = 7_000;
 
+/**
+ * The state of a pod's server. Only two states have a health to publish.
+ *
+ * - `starting`: it has passed no check yet, and still has time to.
+ * - `ready`: it passes, or its failure is tolerated. A single agent that doubts it gives the cause as the message.
+ * - `asking`: a replica doubts it within the tolerance, and asks its siblings. One pass makes it `ready` again.
+ * - `withdrawn`: it has lost `READY` although the tolerance is not over, as when the first check after a freeze fails.
+ *   One pass makes it `ready` again.
+ * - `stopping`: it has failed beyond the tolerance, or the pod shuts down. It may only be draining.
+ * - `failing`: it has failed for longer than a start or a stop can take, or since before this pod started.
+ */
+export type ServerState =
+  | { readonly name: 'starting' | 'asking' | 'withdrawn' | 'stopping'; readonly health?: never }
+  | { readonly name: 'ready'; readonly health: ApiServerHealth }
+  | { readonly name: 'failing'; readonly health: ApiServerHealth };
+
 /** The checks that have failed since the service was last `READY`. */
 interface Failing {
   /** When the first one failed, in monotonic time and by the wall clock. */
@@ -45,9 +61,9 @@ interface Failing {
 }
 
 /**
- * Turns the results of checks into the health of the service to publish. The agent gets its signal only after the
- * server has ended, so it cannot tell a server that drains from one that has failed. It therefore withdraws `READY`
- * early, and reports a failure only when the pod would have been killed.
+ * Turns the results of checks into a {@link ServerState}. The agent gets its signal only after the server has ended, so
+ * it cannot tell a server that drains from one that has failed. It therefore withdraws `READY` early, and reports a
+ * failure only when the pod would have been killed.
  */
 export class SteadyServiceHealth {
   /** Checks must fail for this long before `READY` is withdrawn, so that a lost request changes nothing. */
@@ -69,10 +85,13 @@ export class SteadyServiceHealth {
   readonly #questionMs: number;
   #isPastTolerance = false;
   #isOutdated = false;
-  #current: ApiServerHealth | undefined;
+  #state: ServerState = { name: 'starting' };
   #hasPassed = false;
-  /** Whether the server has neither passed a check nor used up its time to start. */
-  #isStarting = true;
+  /**
+   * Whether the server has neither passed a check nor used up its time to start. It is `starting` meanwhile, unless it
+   * has inherited a failure.
+   */
+  #hasTimeToStart = true;
   #passes = 0;
   /** When the first of those passes came. */
   #passingSince = 0;
@@ -84,20 +103,24 @@ export class SteadyServiceHealth {
     this.#stopMs = drainTimeoutMs + AFTER_DRAIN_MS;
   }
 
+  get state(): ServerState {
+    return this.#state;
+  }
+
   get forSiblings(): PodService {
-    if (this.#current?.status === 'READY') return 'ready';
+    if (this.#state.name === 'ready') return 'ready';
     return this.#isPastTolerance && this.#passes === 0 ? 'failed' : 'unsure';
   }
 
   /** The failed check that explains why the server is not ready, or is in doubt. */
   get failure(): ServerFinding | undefined {
-    const hasRecovered = this.#passes > 0 && this.#current?.status === 'READY';
+    const hasRecovered = this.#passes > 0 && this.#state.name === 'ready';
     return hasRecovered ? undefined : this.#failing?.cause.current;
   }
 
   /** See {@link FailureCause.onlyTimesOut}. */
   get onlyTimesOut(): boolean {
-    return this.#current?.status !== 'READY' && this.#failing?.cause.onlyTimesOut === true;
+    return this.#state.name !== 'ready' && this.#failing?.cause.onlyTimesOut === true;
   }
 
   /**
@@ -105,7 +128,7 @@ export class SteadyServiceHealth {
    * not last, the checks keep their interval.
    */
   get isRecovering(): boolean {
-    return this.#current?.status !== 'READY' && this.#passes > 0 && this.#failing?.hasRelapsed !== true;
+    return this.#state.name !== 'ready' && this.#passes > 0 && this.#failing?.hasRelapsed !== true;
   }
 
   /** Whether no check has had a result since {@link outdate}. */
@@ -119,82 +142,104 @@ export class SteadyServiceHealth {
    */
   outdate(): void {
     this.#isOutdated = true;
-    if (this.#current?.status !== 'READY') return;
+    if (this.#state.name !== 'ready') return;
     this.#isPastTolerance = false;
-    this.#current = this.#doubted('its agent was paused');
+    this.#state = this.#doubted(this.#state.health, 'its agent was paused');
   }
 
   /**
    * @param found has the status `UNKNOWN` if the check has no result yet
    * @param at monotonic time
-   * @returns undefined while the server may be starting or stopping
    */
-  take(found: ServerFinding, at: number, wall: UnixMillis): ApiServerHealth | undefined {
-    if (found.status === 'UNKNOWN') return this.#current;
-    if (this.#isOutdated && found.status !== 'READY' && this.#current?.status === 'READY') this.#current = undefined;
+  take(found: ServerFinding, at: number, wall: UnixMillis): ServerState {
+    if (found.status === 'UNKNOWN') return this.#state;
+    if (found.status === 'READY') this.#takePass(at, wall);
+    else this.#takeFailure(found, at, wall);
     this.#isOutdated = false;
-    if (this.#failing !== undefined && this.#passes > 0 && found.status !== 'READY') this.#failing.hasRelapsed = true;
-    this.#passes = found.status === 'READY' ? this.#passes + 1 : 0;
-    if (this.#passes === 1) this.#passingSince = at;
-    if (this.#passes > 0 && this.#current?.status === 'READY') this.#current = { ...this.#current, message: '' };
-    if (this.#passes > 0) this.#failing?.cause.passed();
-    if (this.#passes === 0) this.#fail(found, at, wall);
-    else if (this.#isStarting || this.#passes >= RECOVERY_PASSES) this.#pass(at, wall);
-    // Within the tolerance, a replica has given up `READY` only to ask its siblings. One pass restores it, because
-    // three slow passes would outlast that question.
-    else if (!this.#isPastTolerance) this.#current ??= { status: 'READY', message: '', since: wall };
-    return this.#current;
+    return this.#state;
   }
 
   /**
-   * The health to publish while a check takes far longer than usual. Such a check raises a doubt, unless the tolerance
+   * The state to publish while a check takes far longer than usual. Such a check raises a doubt, unless the tolerance
    * was raised, but it has not failed. So it changes no state here, and the doubt ends with the check.
    */
-  get whileOverdue(): ApiServerHealth | undefined {
-    const isDoubted = this.#current?.status === 'READY' && this.toleranceMs <= QUESTION_MS;
-    return isDoubted ? this.#doubted(OVERDUE_CAUSE) : this.#current;
-  }
-
-  get current(): ApiServerHealth | undefined {
-    return this.#current;
+  get whileOverdue(): ServerState {
+    const state = this.#state;
+    return state.name === 'ready' && this.toleranceMs <= QUESTION_MS
+      ? this.#doubted(state.health, OVERDUE_CAUSE)
+      : state;
   }
 
   /**
-   * Returns the health that makes readers test the URL. For a replica that is undefined, so that it asks its siblings.
-   * A single agent has no siblings, so its `READY` carries the first cause as its message.
+   * Returns the state that makes readers test the URL of a ready server. A replica asks its siblings. A single agent
+   * has none, so its `READY` carries the first cause as its message.
    */
-  #doubted(message: string): ApiServerHealth | undefined {
-    if (this.#questionMs > 0) return undefined;
-    return this.#current?.message === '' ? { ...this.#current, message } : this.#current;
+  #doubted(health: ApiServerHealth, message: string): ServerState {
+    if (this.#questionMs > 0) return { name: 'asking' };
+    return { name: 'ready', health: health.message === '' ? { ...health, message } : health };
   }
 
-  #pass(at: number, wall: UnixMillis): void {
-    if (this.#isStarting || at - this.#passingSince >= RECOVERY_MS) this.#failing = undefined;
-    this.#hasPassed = true;
-    this.#isStarting = false;
-    if (this.#current?.status !== 'READY') this.#current = { status: 'READY', message: '', since: wall };
+  #takePass(at: number, wall: UnixMillis): void {
+    this.#passes += 1;
+    if (this.#passes === 1) this.#passingSince = at;
+    this.#failing?.cause.passed();
+    const isTrusted = this.#hasTimeToStart || this.#passes >= RECOVERY_PASSES;
+    if (isTrusted) {
+      if (this.#hasTimeToStart || at - this.#passingSince >= RECOVERY_MS) this.#failing = undefined;
+      this.#hasPassed = true;
+      this.#hasTimeToStart = false;
+    }
+    this.#state = stateAfterPass(this.#state, isTrusted, wall);
   }
 
-  #fail(found: ServerFinding, at: number, wall: UnixMillis): void {
+  #takeFailure(found: ServerFinding, at: number, wall: UnixMillis): void {
+    if (this.#failing !== undefined && this.#passes > 0) this.#failing.hasRelapsed = true;
+    this.#passes = 0;
     this.#failing ??= { at, since: wall, cause: new FailureCause(found, this.#hasPassed), health: new SteadyHealth() };
     const { cause, since } = this.#failing;
     const lasted = at - this.#failing.at;
     this.#isPastTolerance = lasted >= this.toleranceMs;
     const wasPublic = cause.current.isPublic;
     cause.take(found, at, { toleranceMs: this.toleranceMs, questionMs: this.#questionMs });
-    const isPublished = this.#current !== undefined && this.#current.status !== 'READY';
     if (cause.current.isPublic !== wasPublic) this.#failing.health = new SteadyHealth();
-    else if (isPublished && at - this.#causeAt < CAUSE_MS) return;
+    else if (this.#state.name === 'failing' && at - this.#causeAt < CAUSE_MS) return;
     this.#causeAt = at;
     const { status, message } = this.#failing.health.take(cause.current, wall);
     const inherited = this.#hasPassed ? undefined : this.memberFailingSince;
-    const lastingMs = Math.max(this.#stopMs, this.toleranceMs);
-    const isIngressFailing = this.hasMemberWorked && cause.publicForMs(at) >= lastingMs;
-    const isLasting = isIngressFailing || lasted >= (this.#hasPassed ? lastingMs : START_MS);
-    this.#isStarting &&= !isLasting;
+    const isLasting = this.#isLasting(this.#failing, at);
+    this.#hasTimeToStart &&= !isLasting;
     if (isLasting || inherited !== undefined) {
-      this.#current = { status: status === 'NOT_READY' ? status : 'UNREACHABLE', message, since: inherited ?? since };
-    } else if (lasted >= this.toleranceMs || this.#current?.status !== 'READY') this.#current = undefined;
-    else if (lasted >= this.toleranceMs - QUESTION_MS) this.#current = this.#doubted(message);
+      const shown = status === 'NOT_READY' ? status : 'UNREACHABLE';
+      this.#state = { name: 'failing', health: { status: shown, message, since: inherited ?? since } };
+    } else this.#state = this.#stateInShortFailure(lasted, message);
   }
+
+  /** Whether the checks have failed for longer than a start or a stop of the server can explain. */
+  #isLasting(failing: Failing, at: number): boolean {
+    const lastingMs = Math.max(this.#stopMs, this.toleranceMs);
+    const isIngressFailing = this.hasMemberWorked && failing.cause.publicForMs(at) >= lastingMs;
+    return isIngressFailing || at - failing.at >= (this.#hasPassed ? lastingMs : START_MS);
+  }
+
+  /** The state after a failed check, while the failure is too short to report. The first line that applies decides. */
+  #stateInShortFailure(lasted: number, message: string): ServerState {
+    const state = this.#state;
+    if (this.#hasTimeToStart) return { name: 'starting' };
+    if (this.#isPastTolerance) return { name: 'stopping' };
+    // The first check after a freeze gets no tolerance.
+    if (this.#isOutdated) return { name: 'withdrawn' };
+    if (state.name === 'asking') return state;
+    // A failed check never brings `READY` back, even if the tolerance has been raised.
+    if (state.name !== 'ready') return { name: 'withdrawn' };
+    return lasted >= this.toleranceMs - QUESTION_MS ? this.#doubted(state.health, message) : state;
+  }
+}
+
+/** @param isTrusted whether the server has passed often enough to end any failure */
+function stateAfterPass(state: ServerState, isTrusted: boolean, wall: UnixMillis): ServerState {
+  if (state.name === 'ready') return { name: 'ready', health: { ...state.health, message: '' } };
+  // Within the tolerance one pass is enough, because three slow passes would outlast a replica's question.
+  const isWithinTolerance = state.name === 'asking' || state.name === 'withdrawn';
+  if (isTrusted || isWithinTolerance) return { name: 'ready', health: { status: 'READY', message: '', since: wall } };
+  return state;
 }

@@ -1,20 +1,18 @@
 import type { Logger } from 'pino';
 import { millis, type NodeId, type UnixMillis } from '../../../base/brands.ts';
-import type { ApiServerHealth } from '../../../base/metadata.ts';
-import { PUBLIC_CAUSE, type ServiceObservations, UNCHECKED } from '../../../base/service-causes.ts';
+import { PUBLIC_CAUSE, UNCHECKED } from '../../../base/service-causes.ts';
 import { isFailing } from '../../../base/steady-health.ts';
 import { COPY_PROBLEM } from '../../../memberlist/verdict/problems.ts';
 import type { Metrics } from '../../../metrics/metrics.ts';
 import type { MusterNode } from '../../../node/muster-node.ts';
+import type { OverridesState } from '../../../node/overrides.ts';
 import { type EffectiveConfig, isReplica } from '../../../platform/config/effective.ts';
 import { expiresSoon } from '../../../platform/net/public-certificate.ts';
 import { type PublicResult, requestPublicUrl } from '../../../platform/net/public-url.ts';
-import type { Check, ServerFinding } from '../../pod/contract.ts';
-import { type MonitorRuntime, type PodFindings, PodMonitor } from '../../pod/monitor.ts';
-import type { Pod } from '../../pod/pod.ts';
+import type { Check, PodFindings, PodRuntime, Publication, ServerFinding } from '../../pod/contract.ts';
+import { Pod } from '../../pod/pod.ts';
 import { UNLISTED_WARNING } from '../../pod/siblings.ts';
 import type { Finding } from '../api-server/probe.ts';
-import type { OverridesState } from '../../../node/overrides.ts';
 import { probeService } from './probe.ts';
 import { PublicCertificates } from './public-certificates.ts';
 import { timersForStart } from './start-timers.ts';
@@ -56,11 +54,10 @@ interface ServiceMonitorOptions {
 
 /**
  * Publishes the address and the health of the server beside the agent (docs/reference/health.md, "Health of services").
- * It connects a {@link PodMonitor}, which makes the decisions, with the node, the network, the clock and the log.
+ * It connects a {@link Pod}, which makes the decisions, with the node, the network, the clock and the log.
  */
 export class ServiceMonitor {
   readonly #options: ServiceMonitorOptions;
-  readonly #monitor: PodMonitor;
   readonly #pod: Pod;
   /** The check, and the settings that it was made from. */
   #target: { readonly key: string; readonly check: Check | undefined } | undefined;
@@ -85,15 +82,15 @@ export class ServiceMonitor {
     const { node, config, now } = options;
     this.#options = options;
     this.#startsWithCheck = config.cluster.serviceCheckUrl !== undefined;
-    const runtime: MonitorRuntime = {
+    const runtime: PodRuntime = {
       ...node.replica,
       now: () => ({ monotonic: millis(performance.now()), wall: now() }),
       after: timersForStart(node.replica.siblings === undefined ? 0 : START_MS),
-      publish: (observed, own) => this.#publish(observed, own),
+      observe: (fields) => node.observe(fields),
+      published: (publication) => this.#logChange(publication),
       checked: (found) => this.#noteCheck(found),
     };
-    this.#monitor = new PodMonitor(runtime, { isReplica: isReplica(config), drainTimeoutMs: config.drainTimeout });
-    this.#pod = this.#monitor.pod;
+    this.#pod = new Pod(runtime, { isReplica: isReplica(config), drainTimeoutMs: config.drainTimeout });
   }
 
   /**
@@ -101,17 +98,17 @@ export class ServiceMonitor {
    * member.
    */
   get isFirstCheckOpen(): boolean {
-    return this.#startsWithCheck && !this.#monitor.knowsService;
+    return this.#startsWithCheck && !this.#pod.knowsService;
   }
 
-  /** See {@link PodMonitor.findings}. */
+  /** See {@link Pod.findings}. */
   get findings(): PodFindings | undefined {
-    return this.#monitor.findings;
+    return this.#pod.findings;
   }
 
-  /** See {@link PodMonitor.reliesOnCalls}. */
+  /** See {@link Pod.reliesOnCalls}. */
   get reliesOnCalls(): boolean {
-    return this.#monitor.reliesOnCalls;
+    return this.#pod.reliesOnCalls;
   }
 
   /** See {@link Pod.tellSiblings}. */
@@ -180,7 +177,7 @@ export class ServiceMonitor {
       this.#logged = '';
     }
     this.#configurePublic(isChecked ? settings : {});
-    this.#monitor.configure(this.#target.check, settings.serviceTolerance);
+    this.#pod.configure(this.#target.check, settings.serviceTolerance);
   }
 
   /** Stops vouching for the service, because this pod is shutting down. See {@link Pod.part}. */
@@ -194,7 +191,7 @@ export class ServiceMonitor {
   /** Stops all checks, and leaves the member's published record as it is. */
   stop(): void {
     this.#isStopped = true;
-    this.#monitor.stop();
+    this.#pod.stop();
   }
 
   #configurePublic({ serviceUrl = '', servicePublicCheck: path }: ServiceSettings): void {
@@ -205,11 +202,11 @@ export class ServiceMonitor {
     this.#publicResult = undefined;
     this.#showCertificate(undefined);
     if (url === undefined) {
-      this.#monitor.stopPublicCheck();
+      this.#pod.stopPublicCheck();
       return;
     }
     const certificates = new PublicCertificates();
-    this.#monitor.startPublicCheck<PublicResult>(
+    this.#pod.startPublicCheck<PublicResult>(
       (report) => void requestPublic(new URL(url)).then(report),
       (result) => {
         this.#publicResult = result;
@@ -281,11 +278,9 @@ export class ServiceMonitor {
     this.#options.logger.info({ code: 'SERVICE_UNKNOWN', problem }, 'your server has not passed its health check yet');
   }
 
-  #publish(observed: ServiceObservations, service: ApiServerHealth | undefined): void {
-    const { node, logger } = this.#options;
-    const { failure: lastFailure } = this.#pod;
+  #logChange({ fields, health: service, failure: lastFailure }: Publication): void {
+    const { logger } = this.#options;
     if (service !== undefined) this.#startProblems = undefined;
-    node.observe(observed);
     // Log only changes. A status that is withdrawn without a failed check, as for a single agent's doubt or an overdue
     // check, is not logged, because that mostly ends by itself.
     const logged = service?.status === 'READY' ? 'READY' : `${service?.status ?? ''}${service?.message ?? ''}`;
@@ -296,7 +291,7 @@ export class ServiceMonitor {
       const problem = lastFailure?.message;
       logger.info(
         { code: 'SERVICE_UNKNOWN', problem },
-        `your server no longer passes its ${check}${observed.failsOnlyPublicCheck ? '' : '; it may be stopping'}`,
+        `your server no longer passes its ${check}${fields.failsOnlyPublicCheck ? '' : '; it may be stopping'}`,
       );
     } else if (service.status === 'READY')
       logger.info({ code: 'SERVICE_READY' }, 'your server passes its health check');

@@ -41,7 +41,7 @@ function podWith(first: Partial<Around> = {}, toleranceMs = 0) {
       const timer = setTimeout(run, ms);
       return () => clearTimeout(timer);
     },
-    publish: () => undefined,
+    observe: () => undefined,
     record: () => ({
       version: around.version as Version,
       isAdopted: around.version > 1,

@@ -18,9 +18,14 @@ function doubtedChecks(durationMs: (check: number) => number): readonly number[]
   freeze('setTimeout', 'clearTimeout', 'Date');
   const doubted: number[] = [];
   let started = 0;
-  const checks = new ServerChecks(time, new Timers(time), { isReplica: false, drainTimeoutMs: 25_000 }, (health) => {
-    if (health !== undefined && health.message !== '') doubted.push(started);
-  });
+  const checks = new ServerChecks(
+    time,
+    new Timers(time),
+    { isReplica: false, drainTimeoutMs: 25_000 },
+    ({ health }) => {
+      if (health !== undefined && health.message !== '') doubted.push(started);
+    },
+  );
   checks.configure((_, done) => {
     started += 1;
     if (started <= 200) setTimeout(done, durationMs(started), { status: 'READY', message: '' });
@@ -55,10 +60,15 @@ test.each([
   (_, at, next, expected) => {
     freeze('setTimeout', 'clearTimeout', 'Date');
     const published: string[] = [];
-    const checks = new ServerChecks(time, new Timers(time), { isReplica: false, drainTimeoutMs: 25_000 }, (health) => {
-      const shown = health?.message ? 'doubted' : (health?.status ?? 'none');
-      if (shown !== published.at(-1)) published.push(shown);
-    });
+    const checks = new ServerChecks(
+      time,
+      new Timers(time),
+      { isReplica: false, drainTimeoutMs: 25_000 },
+      ({ health }) => {
+        const shown = health?.message ? 'doubted' : (health?.status ?? 'none');
+        if (shown !== published.at(-1)) published.push(shown);
+      },
+    );
     let status: 'READY' | 'NOT_READY' = 'READY';
     checks.configure((_timeoutMs, done) => void setTimeout(done, 10, { status, message: '' }), 10_000);
     vi.advanceTimersByTime(at);
