@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { addAbortListener } from 'node:events';
 import { nodeId, unixMillis } from '../../base/brands.ts';
 import { parseJson } from '../../base/json.ts';
 import { AUTH_IDENTITY } from '../../base/node-identity.ts';
@@ -15,6 +16,7 @@ import {
 import { isRevoked } from '../../directives/revocation.ts';
 import type { Certificate, CertificateSource } from '../../http/middleware/certificate.ts';
 import { parsed } from '../../platform/kubernetes/client.ts';
+import { PassLoop } from '../../platform/net/pass-loop.ts';
 import { checkNodeCertificate, validityOf } from '../../platform/security/certificate.ts';
 import { parseCertificates } from '../../platform/security/credentials.ts';
 import { isRefused } from '../auth/policy/storage-objects.ts';
@@ -41,23 +43,20 @@ export class ClusterRenewedCertificates {
   readonly #options: Options;
   readonly #certificate: CertificateSource;
   readonly #send: ReturnType<typeof agentClient>;
+  readonly #loop = new PassLoop(async () => this.#pass());
   /** The renewed certificates in the cluster, as they were last read or written. */
   #stored: RenewedCertificates = {};
   /** The last renewed certificate that this process has switched to. */
   #taken: X509Certificate | undefined;
   #offered: RenewedCertificates | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #isRunning = false;
-  #isWoken = false;
   #hasWarnedOfExpiry = false;
-  #problem: string | undefined;
 
   constructor(options: Options, certificate: CertificateSource) {
     this.#options = options;
     this.#certificate = certificate;
     this.#send = agentClient(options.config.agent, options.ended, AGENT_TIMEOUT_MS);
     certificate.adapt = async (file) => this.#longestFor(file, await this.#authorities());
-    options.ended.addEventListener('abort', () => clearTimeout(this.#timer), { once: true });
+    addAbortListener(options.ended, () => void this.#loop.stop());
   }
 
   /** The warning that the certificate has expired; undefined while it is valid. */
@@ -80,43 +79,32 @@ export class ClusterRenewedCertificates {
 
   /** Starts a pass now, or after the present one. */
   wake(): void {
-    this.#isWoken = true;
-    if (!this.#isRunning) void this.#run();
+    this.#loop.wake();
   }
 
   get #inUse(): X509Certificate {
     return new X509Certificate(this.#certificate.current.cert);
   }
 
-  async #run(): Promise<void> {
-    const { held, logger, ended } = this.#options;
-    this.#isRunning = true;
-    clearTimeout(this.#timer);
-    let isDone = true;
-    while (this.#isWoken && !ended.aborted) {
-      this.#isWoken = false;
-      // Without policy keys, skip the pass and its API requests, unless the certificate has expired and a stored
-      // one may help.
-      if (held.trust.keys.length > 0 || this.expiry !== undefined) isDone = await this.#pass();
-    }
-    this.#isRunning = false;
-    if (ended.aborted) return;
+  /** Returns the pause before the next pass. */
+  async #pass(): Promise<number | undefined> {
+    const { held, logger } = this.#options;
+    // Without policy keys, skip the API requests, unless the certificate has expired and a stored one may help.
+    const isNeeded = held.trust.keys.length > 0 || this.expiry !== undefined;
+    const isDone = !isNeeded || (await this.#sync());
+    // Do not report an expiry while another pass waits, because that one may bring the renewed certificate.
+    if (this.#loop.isWoken || this.#loop.isStopped) return undefined;
     const { expiry } = this;
     if (expiry !== undefined && !this.#hasWarnedOfExpiry && held.isLoaded) {
       logger.error({ code: 'AUTH_CERTIFICATE_EXPIRED' }, `nobody can sign in to this server, because ${expiry}`);
     }
     this.#hasWarnedOfExpiry = expiry !== undefined && held.isLoaded;
     const untilExpiry = expiry === undefined ? validityOf(this.#inUse).to + 1 - Date.now() : LOOK_MS;
-    const wait = isDone && held.isLoaded ? Math.min(LOOK_MS, untilExpiry) : RETRY_MS;
-    this.#timer = setTimeout(() => this.wake(), wait).unref();
+    return isDone && held.isLoaded ? Math.min(LOOK_MS, untilExpiry) : RETRY_MS;
   }
 
-  /**
-   * Applies and stores the newest renewed certificates once. Returns false if the pass must be repeated soon.
-   *
-   * @returns false if it must be repeated soon
-   */
-  async #pass(): Promise<boolean> {
+  /** Applies and stores the newest renewed certificates once. Returns false if that must be repeated soon. */
+  async #sync(): Promise<boolean> {
     const { api, held, config } = this.#options;
     const offered = renewedCertificatesOf(held.current, config.nodeId);
     this.#offered = offered;
@@ -194,11 +182,10 @@ export class ClusterRenewedCertificates {
   }
 
   #note(problem: string | undefined): void {
-    if (problem !== undefined && problem !== this.#problem && !this.#options.ended.aborted) {
+    if (this.#loop.noteProblem(problem) && problem !== undefined && !this.#loop.isStopped) {
       const message = 'the extensions of the certificates cannot be stored in the cluster';
       this.#options.logger.warn({ code: 'EXTENSION_NOT_STORED', problem }, message);
     }
-    this.#problem = problem;
   }
 }
 

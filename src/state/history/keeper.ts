@@ -3,6 +3,7 @@ import { HOUR_MS } from '../../base/duration.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import type { OutageHistory } from '../../memberlist/outages/outages.ts';
 import type { SharedMemory } from '../../memberlist/services/urls/watch-memory.ts';
+import { PassLoop } from '../../platform/net/pass-loop.ts';
 import type { MeshTrust } from '../snapshot/mesh-trust.ts';
 import { decodeHistory, encodeHistory, type StoredHistory } from './stored-history.ts';
 import type { HistoryStore, StoredBytes } from './stores.ts';
@@ -51,12 +52,12 @@ export class HistoryKeeper {
   isAwaited = true;
   readonly #options: HistoryKeeperOptions;
   readonly #startedAt = performance.now();
-  #timer: NodeJS.Timeout | undefined;
+  readonly #loop = new PassLoop(async () => this.#pass());
+  /** Resolved when {@link start} may return. */
+  readonly #started = Promise.withResolvers<void>();
   #end = new AbortController();
-  #isClosed = false;
   /** The revision and the end time of the history that this process wrote last. */
   #written = { revision: 0, until: 0 };
-  #problem: string | undefined;
   /** Whether the last sync has found content that the next write replaces. */
   #wasLost = false;
   #hasRead = false;
@@ -70,25 +71,22 @@ export class HistoryKeeper {
    * taken too long.
    */
   async start(): Promise<void> {
-    return new Promise((resolve) => {
-      const endWait = (): void => {
-        this.isAwaited = false;
-        resolve();
-      };
-      setTimeout(resolve, FIRST_READ_MS.start).unref();
-      setTimeout(endWait, FIRST_READ_MS.readers).unref();
-      this.#schedule(0, endWait);
-    });
+    setTimeout(this.#started.resolve, FIRST_READ_MS.start).unref();
+    setTimeout(() => this.#endWait(), FIRST_READ_MS.readers).unref();
+    this.#loop.wakeIn(0);
+    return this.#started.promise;
   }
 
-  #schedule(delayMs: number, synced?: () => void): void {
-    if (this.#isClosed) return;
-    const syncAndGoOn = async (): Promise<void> => {
-      await this.#sync(SYNC_TIMEOUT_MS);
-      synced?.();
-      this.#schedule(this.#isYoung ? YOUNG.syncMs : WRITE_GAP_MS);
-    };
-    this.#timer = setTimeout(() => void syncAndGoOn(), delayMs).unref();
+  #endWait(): void {
+    this.isAwaited = false;
+    this.#started.resolve();
+  }
+
+  /** Syncs once, and returns the pause before the next sync. */
+  async #pass(): Promise<number> {
+    await this.#sync(SYNC_TIMEOUT_MS);
+    this.#endWait();
+    return this.#isYoung ? YOUNG.syncMs : WRITE_GAP_MS;
   }
 
   get #isYoung(): boolean {
@@ -97,24 +95,23 @@ export class HistoryKeeper {
 
   /** Stops the periodic syncs, and writes the history a last time within `limitMs`. */
   async close(limitMs: number): Promise<void> {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
+    // Abort the present sync instead of waiting for it, which could use up the time for the last one.
+    void this.#loop.stop();
     this.#end.abort();
     await this.#sync(limitMs);
   }
 
   async #sync(limitMs: number): Promise<void> {
     const end = new AbortController();
-    const isLast = this.#isClosed;
+    const isLast = this.#loop.isStopped;
     this.#end = end;
     const timer = setTimeout(() => end.abort(), limitMs);
     try {
       for (let count = 0; count < MAX_ATTEMPTS && !(await this.#attempt(end.signal, isLast));) count += 1;
     } catch (error) {
       const problem = rawMessageOf(error);
-      if (problem !== this.#problem && isLast === this.#isClosed)
+      if (this.#loop.noteProblem(problem) && isLast === this.#loop.isStopped)
         this.#options.logger.warn({ code: 'HISTORY_NOT_STORED', problem }, 'the history of outages cannot be saved');
-      this.#problem = problem;
     } finally {
       clearTimeout(timer);
       end.abort();
@@ -145,7 +142,7 @@ export class HistoryKeeper {
     const content = { ...history.toStore(), isFinal, watch: memory.toStore() };
     if (!(await entry.replace(await encodeHistory(content, mesh, entry.maxBytes, trust())))) return false;
     this.#written = written;
-    this.#problem = undefined;
+    this.#loop.noteProblem(undefined);
     return true;
   }
 

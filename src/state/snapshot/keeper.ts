@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import { rawMessageOf } from '../../base/text.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import { codeOf } from '../../platform/files/read.ts';
+import { PassLoop } from '../../platform/net/pass-loop.ts';
 import { type NextSnapshot, replaceSnapshot } from './replace-snapshot.ts';
 
 /** How long the write is delayed after a change that a restart needs, so that further changes share the write. */
@@ -20,19 +21,8 @@ export class SnapshotKeeper {
   readonly #read: NextSnapshot;
   readonly #logger: Logger;
   readonly #metrics: Metrics;
-  #timer: NodeJS.Timeout | undefined;
-  /** The monotonic time at which the timer fires. */
-  #dueAt = Number.POSITIVE_INFINITY;
-  #writing: Promise<void> = Promise.resolve();
-  /**
-   * Whether a write is queued and has not begun. It will include all changes up to its start, so no second write is
-   * queued.
-   */
-  #isQueued = false;
-  /** Why the last write has failed, if it has. */
-  #problem: string | undefined;
+  readonly #loop = new PassLoop(async () => this.#write());
   #errorCode: string | undefined;
-  #closed = false;
 
   /** @param read returns the snapshot; called at the time of each write */
   constructor(directory: string, read: NextSnapshot, logger: Logger, metrics: Metrics) {
@@ -43,10 +33,9 @@ export class SnapshotKeeper {
   }
 
   get warnings(): readonly string[] {
-    if (this.#problem === undefined) return [];
-    return [
-      `A restart may lose what this agent knows, because it cannot write to ${this.#directory}: ${this.#problem}.`,
-    ];
+    const { problem } = this.#loop;
+    if (problem === undefined) return [];
+    return [`A restart may lose what this agent knows, because it cannot write to ${this.#directory}: ${problem}.`];
   }
 
   /** The code of the error, such as `ENOSPC`, if the last write has failed. */
@@ -56,65 +45,46 @@ export class SnapshotKeeper {
 
   /** Schedules a write: within a second if a restart needs the change, and else within a minute. */
   changed(isEssential: boolean): void {
-    this.#writeIn(isEssential ? SOON_MS : LATER_MS);
+    this.#loop.wakeIn(isEssential ? SOON_MS : LATER_MS);
   }
 
   /** Writes the snapshot without delay, for a change that a crash must not undo. */
   writeNow(): void {
-    if (!this.#closed) this.#enqueue();
+    this.#loop.wake();
   }
 
   /** Resolves when the writes that have been started or queued have ended, also with a failure. */
   get written(): Promise<void> {
-    return this.#writing;
+    return this.#loop.passed;
   }
 
   /** Writes the snapshot a last time. Later changes are ignored. */
   async close(): Promise<void> {
-    this.#closed = true;
-    this.#enqueue();
-    await this.#writing;
-  }
-
-  #writeIn(delay: number): void {
-    const dueAt = performance.now() + delay;
-    if (this.#closed || dueAt >= this.#dueAt) return;
-    clearTimeout(this.#timer);
-    this.#dueAt = dueAt;
-    this.#timer = setTimeout(() => this.#enqueue(), delay);
-  }
-
-  #enqueue(): void {
-    clearTimeout(this.#timer);
-    this.#dueAt = Number.POSITIVE_INFINITY;
-    if (this.#isQueued) return;
-    this.#isQueued = true;
-    this.#writing = this.#writing.then(async () => this.#write());
+    this.#loop.wake();
+    await this.#loop.finish();
   }
 
   /**
    * Writes the snapshot, and schedules a retry after a failure, so the node keeps running if the disk is full or
    * read-only. Only the first failure and the recovery are logged.
    */
-  async #write(): Promise<void> {
-    this.#isQueued = false;
+  async #write(): Promise<undefined> {
     try {
       await replaceSnapshot(this.#directory, this.#read);
     } catch (error) {
       this.#metrics.snapshotWrites.inc({ result: 'failed' });
       const problem = rawMessageOf(error);
-      if (this.#problem === undefined) {
+      if (this.#loop.problem === undefined) {
         this.#logger.error({ code: 'SNAPSHOT_NOT_WRITTEN', problem }, 'the snapshot cannot be written');
       }
-      this.#problem = problem;
+      this.#loop.noteProblem(problem);
       this.#errorCode = codeOf(error) ?? 'unknown error';
-      this.#writeIn(RETRY_MS);
+      this.#loop.wakeIn(RETRY_MS);
       return;
     }
     this.#metrics.snapshotWrites.inc({ result: 'ok' });
-    if (this.#problem !== undefined)
+    if (this.#loop.noteProblem(undefined))
       this.#logger.info({ code: 'SNAPSHOT_WRITTEN' }, 'the snapshot can be written again');
-    this.#problem = undefined;
     this.#errorCode = undefined;
   }
 }

@@ -6,6 +6,7 @@ import { rawMessageOf, shortMessage } from '../../base/text.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import { type Answered, NOT_FOUND } from '../../platform/kubernetes/client.ts';
 import type { SecretEntry } from '../../platform/kubernetes/secret-entry.ts';
+import { PassLoop } from '../../platform/net/pass-loop.ts';
 import { choicesOf, isWriteDue, MEMBERS_GAP_MS } from './state-rules.ts';
 import { decodeState, encodeState, NO_STATE, type StoredState } from './stored-state.ts';
 
@@ -69,11 +70,11 @@ type Synced = Result<'written' | 'unchanged', Trouble>;
  */
 export class StateKeeper {
   readonly #options: StateKeeperOptions;
+  readonly #loop = new PassLoop(async () => this.#pass());
   #phase: 'new' | 'running' | 'stopping' | 'closed' = 'new';
   /** Ends the requests in progress. */
   #end = new AbortController();
-  #timer: NodeJS.Timeout | undefined;
-  #syncing: Promise<void> | undefined;
+  #isSyncing = false;
   #isAskedAgain = false;
   #failures = 0;
   #trouble: Trouble | undefined;
@@ -123,46 +124,44 @@ export class StateKeeper {
    */
   start(): void {
     this.#phase = 'running';
-    this.#syncIn(PAUSE_MS);
+    this.#loop.wakeIn(PAUSE_MS);
   }
 
   /** Syncs without delay, for a change that a lost pod must not undo. */
   syncNow(): void {
     if (this.#phase !== 'running') return;
-    if (this.#syncing === undefined) this.#syncing = this.#syncAndPlan();
-    else this.#isAskedAgain = true;
+    // A wake would start the next sync as soon as this one ends, so a run of changes could flood the API server.
+    if (this.#isSyncing) this.#isAskedAgain = true;
+    else this.#loop.wake();
   }
 
   /** Resolves when the sync in progress has ended, or has taken too long. */
   async synced(): Promise<void> {
-    await within(PATIENCE_MS, this.#syncing);
+    await within(PATIENCE_MS, this.#loop.passed);
   }
 
   /** Syncs a last time. The node must still run. */
   async close(limitMs = PATIENCE_MS): Promise<void> {
-    clearTimeout(this.#timer);
     if (this.#phase === 'running') {
       this.#phase = 'stopping';
-      const last = Promise.resolve(this.#syncing).then(async () => this.#sync());
+      const last = this.#loop.finish().then(async () => this.#sync());
       await within(Math.min(limitMs, PATIENCE_MS), last);
     }
     this.#phase = 'closed';
     this.#end.abort();
   }
 
-  #syncIn(delayMs: number): void {
-    if (this.#phase === 'running') this.#timer = setTimeout(() => this.syncNow(), delayMs).unref();
-  }
-
-  async #syncAndPlan(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#isAskedAgain = false;
+  /** Syncs once, and returns the pause before the next sync. */
+  async #pass(): Promise<number> {
+    this.#isSyncing = true;
     await this.#sync();
-    this.#syncing = undefined;
+    this.#isSyncing = false;
     this.#failures = this.#trouble === undefined || this.#trouble.code === 'STATE_FULL' ? 0 : this.#failures + 1;
-    if (this.#isAskedAgain) this.#syncIn(PAUSE_MS);
-    else if (this.#failures === 0) this.#syncIn(MEMBERS_GAP_MS);
-    else this.#syncIn(backoff(this.#failures, PAUSE_MS, MAX_RETRY_MS));
+    if (this.#isAskedAgain) {
+      this.#isAskedAgain = false;
+      return PAUSE_MS;
+    }
+    return this.#failures === 0 ? MEMBERS_GAP_MS : backoff(this.#failures, PAUSE_MS, MAX_RETRY_MS);
   }
 
   async #sync(): Promise<void> {
@@ -250,7 +249,7 @@ function notStored(problem: string): Trouble {
 }
 
 /** Waits for the work for at most `limitMs`, and resolves with undefined if it takes longer. */
-async function within<Value>(limitMs: number, work: Promise<Value> | undefined): Promise<Value | undefined> {
+async function within<Value>(limitMs: number, work: Promise<Value>): Promise<Value | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {
     timer = setTimeout(() => resolve(undefined), limitMs);

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino';
 import { Listeners } from '../../../base/listeners.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../../platform/kubernetes/client.ts';
+import { PassLoop } from '../../../platform/net/pass-loop.ts';
 import { writeAudit } from '../../../platform/observability/audit.ts';
 import { sessionFields } from '../sessions/audit-fields.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
@@ -58,6 +59,7 @@ export class Operator {
   readonly #options: OperatorOptions;
   readonly #markers: MarkerCleanup;
   readonly #logger: Logger;
+  readonly #loop = new PassLoop(async () => this.pass());
   #enforcement: Enforcement = {};
   /** What the admission policy allows. It is undefined until the policy has been found. */
   #admitted: Admission | undefined;
@@ -65,11 +67,6 @@ export class Operator {
   #hasListed = false;
   /** The sessions that the last pass has listed. Only the audit records depend on them. */
   #listed: readonly SignIn[] = [];
-  #timer: NodeJS.Timeout | undefined;
-  #running: Promise<void> | undefined;
-  #isWoken = false;
-  #isStopped = false;
-  #reported = '';
   #setupProblem: string | undefined;
 
   constructor(options: OperatorOptions) {
@@ -97,7 +94,7 @@ export class Operator {
    * read the memberlist.
    */
   get cause(): string | undefined {
-    return this.isReady ? undefined : (this.#setupProblem ?? (this.#reported || 'it waits for the API server'));
+    return this.isReady ? undefined : (this.#setupProblem ?? this.#loop.problem ?? 'it waits for the API server');
   }
 
   /** What an administrator should correct, although people can sign in. */
@@ -116,28 +113,12 @@ export class Operator {
 
   /** Starts a pass now, or after the present one. */
   wake(): void {
-    if (this.#isStopped) return;
-    this.#isWoken = true;
-    clearTimeout(this.#timer);
-    this.#running ??= this.#run();
+    this.#loop.wake();
   }
 
   /** Stops the operator, and waits for the current pass to finish. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#isWoken = false;
-    clearTimeout(this.#timer);
-    await this.#running;
-  }
-
-  async #run(): Promise<void> {
-    let pause = LOOK_MS;
-    while (this.#isWoken) {
-      this.#isWoken = false;
-      pause = await this.pass();
-    }
-    this.#running = undefined;
-    if (!this.#isStopped) this.#timer = setTimeout(() => this.wake(), pause);
+    await this.#loop.stop();
   }
 
   /**
@@ -187,11 +168,12 @@ export class Operator {
     // Check the admission policy again after a new refusal, because somebody may have applied a manifest for other
     // settings.
     if (provisioner.hasNewRoleRefusal && this.warnings.length === 0) await this.#admit();
-    await removal.removeRest(() => this.#isWoken);
+    await removal.removeRest(() => this.#loop.isWoken);
     this.#conclude(checksum, removal);
     if (!removal.isFinished) next = Math.min(next, RETRY_MS);
     if (removal.hasConflict) next = SOON_MS;
-    problem = (await this.#markers.sweep(() => this.#isWoken || this.#isStopped)) ?? removal.problem ?? problem;
+    problem =
+      (await this.#markers.sweep(() => this.#loop.isWoken || this.#loop.isStopped)) ?? removal.problem ?? problem;
     for (const { kept } of live) {
       for (const { endsAt } of kept) next = Math.min(next, Math.max(SOON_MS, endsAt - this.#store.now));
     }
@@ -273,12 +255,11 @@ export class Operator {
 
   /** Logs a problem when it begins, changes and ends. Returns the time until the next pass, in milliseconds. */
   #report(problem: KubernetesProblem | undefined): number {
-    const message = problem?.message ?? '';
-    if (message !== this.#reported && !this.#isStopped) {
-      if (message === '') this.#logger.info({ code: 'SESSIONS_UPDATED' }, 'all sessions are up to date again');
+    const message = problem?.message;
+    if (this.#loop.noteProblem(message) && !this.#loop.isStopped) {
+      if (message === undefined) this.#logger.info({ code: 'SESSIONS_UPDATED' }, 'all sessions are up to date again');
       else this.#logger.error({ code: 'SESSIONS_OUTDATED', problem: message }, 'some sessions cannot be updated');
     }
-    this.#reported = message;
-    return message === '' ? LOOK_MS : RETRY_MS;
+    return message === undefined ? LOOK_MS : RETRY_MS;
   }
 }

@@ -9,6 +9,7 @@ import {
   type KubernetesProblem,
   parsed,
 } from '../../../platform/kubernetes/client.ts';
+import { PassLoop } from '../../../platform/net/pass-loop.ts';
 import { type Directive, supersedes } from '../../../store/directive.ts';
 import type { PolicyInForce } from './effective-policy.ts';
 import type { HeldDirectives } from './held.ts';
@@ -64,17 +65,13 @@ interface StorageOptions {
  */
 export class DirectiveStorage {
   readonly #options: StorageOptions;
+  readonly #loop = new PassLoop(async (isTimed) => this.#pass(isTimed));
   #known = new Map<string, Known>();
   /** The trusted keys at the time when {@link #known} was read; undefined if the objects must be read again. */
   #readWith: PolicyTrust | undefined;
   /** The trusted keys at the time when the directives of untrusted keys were last removed from the cluster. */
   #purgedWith: PolicyTrust | undefined;
   #stored: string | undefined;
-  #problem: string | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #running: Promise<void> | undefined;
-  #isWoken = false;
-  #isStopped = false;
 
   constructor(options: StorageOptions) {
     this.#options = options;
@@ -86,12 +83,12 @@ export class DirectiveStorage {
   }
 
   get problem(): string | undefined {
-    return this.#problem;
+    return this.#loop.problem;
   }
 
   /** Whether the cluster lacks the definition of `DirectiveSet` or the rights for it. */
   get lacksRights(): boolean {
-    return this.#problem === NO_RIGHTS;
+    return this.#loop.problem === NO_RIGHTS;
   }
 
   /**
@@ -99,37 +96,32 @@ export class DirectiveStorage {
    * removed.
    */
   wake(): void {
-    if (this.#isStopped || (this.#options.held.trust.keys.length === 0 && this.#known.size === 0)) return;
-    this.#isWoken = true;
-    this.#running ??= this.#run();
+    if (this.#hasWork) this.#loop.wake();
   }
 
   /** Stops the storage, and waits until pending directives have been written. */
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    clearTimeout(this.#timer);
-    await this.#running;
+    await this.#loop.finish();
   }
 
-  async #run(): Promise<void> {
-    clearTimeout(this.#timer);
-    while (this.#isWoken) {
-      this.#isWoken = false;
-      const passed = await this.#pass();
-      this.#note(passed.ok ? undefined : passed.error);
-      this.#options.passed();
-    }
-    this.#running = undefined;
-    if (this.#isStopped) return;
-    const retryMs = this.lacksRights ? REFUSED_MS : RETRY_MS;
-    const look = (): void => {
+  get #hasWork(): boolean {
+    return this.#options.held.trust.keys.length > 0 || this.#known.size > 0;
+  }
+
+  /** Returns the pause before the next pass. A pass that the timer has started reads the objects again. */
+  async #pass(isTimed: boolean): Promise<number | undefined> {
+    if (isTimed) {
       this.#readWith = undefined;
-      this.wake();
-    };
-    this.#timer = setTimeout(look, this.#problem === undefined ? LOOK_MS : retryMs).unref();
+      if (!this.#hasWork) return undefined;
+    }
+    const synced = await this.#sync();
+    this.#note(synced.ok ? undefined : synced.error);
+    this.#options.passed();
+    if (synced.ok) return LOOK_MS;
+    return this.lacksRights ? REFUSED_MS : RETRY_MS;
   }
 
-  async #pass(): Answered<undefined> {
+  async #sync(): Answered<undefined> {
     const { held } = this.#options;
     for (let attempt = 1; ; attempt += 1) {
       const { trust } = held;
@@ -238,10 +230,9 @@ export class DirectiveStorage {
     const { held, logger } = this.#options;
     const what = held.isLoaded ? 'the directives cannot be stored' : 'the stored directives cannot be read';
     const problem = failure && (isRefused(failure) ? NO_RIGHTS : `${what}: ${failure.message}`);
-    if (problem !== this.#problem && !this.#isStopped) {
+    if (this.#loop.noteProblem(problem) && !this.#loop.isStopped) {
       if (problem === undefined) logger.info({ code: 'DIRECTIVES_STORED' }, 'the policy and blocks are stored again');
       else logger.warn({ code: 'DIRECTIVES_NOT_STORED', problem: failure?.message }, problem);
     }
-    this.#problem = problem;
   }
 }
