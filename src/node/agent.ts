@@ -138,7 +138,8 @@ export async function openAgent(
   const overrides = new AgentOverrides(running, logger, metrics);
   const overridden = { ...config, cluster: overrides.cluster };
   const onChecked = (): void => list.update();
-  const service = new ServiceMonitor({ node, now, config: overridden, logger, metrics, onChecked });
+  const { driver, siblings } = node;
+  const service = new ServiceMonitor({ driver, siblings, now, config: overridden, logger, metrics, onChecked });
   let { cluster } = overrides;
   const configureCluster = (): void => {
     ({ cluster } = overrides);
@@ -203,7 +204,7 @@ export async function openAgent(
     supervision: supervisionOf(node, port, metrics),
   });
   const authority = await openAuthority(config.cluster.apiCaFile, logger, metrics);
-  const apiServer = monitorApiServer(node, current, authority, logger);
+  const apiServer = monitorApiServer(driver, current, authority, logger);
   const refusedFiles = (): readonly string[] => [...http.warnings(), ...(authority?.warnings ?? [])];
   const stopRestartChecks = publishRestartProblem({ node, running, refusedFiles });
   return {

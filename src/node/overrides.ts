@@ -6,6 +6,7 @@ import type { EffectiveConfig } from '../platform/config/effective.ts';
 import {
   hiddenOverrides,
   type Overrides,
+  type OverridesState,
   overridesWarnings,
   readOverrides,
   withOverrides,
@@ -26,12 +27,6 @@ const REMINDER_MS = 60_000;
 
 const KEEPS_VALUES = 'so the previous values still apply';
 const NEEDS_RECORD = 'so this agent uses the previous service URL and labels if it can recover them';
-
-/**
- * Whether the overrides file is valid. With `refused`, it is invalid and the agent keeps the values of an earlier file,
- * which may be from before a restart. With `neverValid`, the agent knows no valid file, so settings may be missing.
- */
-export type OverridesState = 'valid' | 'refused' | 'neverValid';
 
 /**
  * Holds the overrides that are in use. They are kept apart from the running configuration, so that an invalid overrides

@@ -18,6 +18,7 @@ import { type EffectiveConfig, isReplica, toGossipConfig } from '../../platform/
 import { probeUrl } from '../../platform/net/url-probe.ts';
 import { metadataOf } from '../../wire/metadata.ts';
 import { isReadyQuestioned } from '../../wire/replica-notes.ts';
+import type { PodFindings } from '../../checks/pod/contract.ts';
 import type { ServiceMonitor } from '../../checks/probes/service/monitor.ts';
 
 /**
@@ -26,8 +27,7 @@ import type { ServiceMonitor } from '../../checks/probes/service/monitor.ts';
  */
 const NOTHING: NodeMetadata = Object.freeze({ apiEndpoint: '', apiPort: 0, labels: Object.freeze({}) });
 
-type OwnService = Pick<ServiceMonitor, 'isFirstCheckOpen'> &
-  Partial<Pick<ServiceMonitor, 'findings' | 'reliesOnCalls' | 'publicResult' | 'tellSiblings'>>;
+type OwnService = Pick<ServiceMonitor, 'isFirstCheckOpen'> & Partial<Pick<ServiceMonitor, 'pod' | 'publicResult'>>;
 
 /**
  * Creates the memberlist that API clients read, with a verdict on each member, and subscribes it to the node's changes.
@@ -45,7 +45,7 @@ export function judgedListOf(
   const passesServiceCheck = (): boolean =>
     node.observations.service?.status === 'READY' &&
     !hasServiceDoubt(node.observations) &&
-    service.findings?.lastCheckFailure === undefined;
+    service.pod?.findings?.lastCheckFailure === undefined;
   let maintenances: ReadonlyMap<NodeId, string> = new Map();
   node.onDirectives((directives) => (maintenances = maintenancesOf(directives)));
   const source: MemberSource = {
@@ -58,7 +58,7 @@ export function judgedListOf(
       const member = node.member(id);
       return member && shown(node, member);
     },
-    findings: () => findingsOf(node, service),
+    findings: () => findingsOf(node, service.pod?.findings),
     maintenances: () => maintenances,
     maintenanceStart: (id) => {
       const timeline = history.read().members.get(id);
@@ -89,9 +89,9 @@ export function judgedListOf(
     outages: new OutageRecorder(history, (entry) => node.reportOutage(entry)),
     requester: config.cluster.checkLastKnown ? requester : undefined,
     awaitsMemory,
-    tellSiblings: (id) => service.tellSiblings?.(id),
+    tellSiblings: (id) => service.pod?.tellSiblings(id),
     publishHint: (urlHint) => node.observe({ urlHint }),
-    reliesOnCalls: () => service.reliesOnCalls === true,
+    reliesOnCalls: () => service.pod?.reliesOnCalls === true,
     inTurn: (notify) => node.inTurn(notify),
   });
   node.onMemberChanged((id) => list.memberChanged(id));
@@ -100,7 +100,7 @@ export function judgedListOf(
   return list;
 }
 
-function findingsOf(node: MusterNode, { findings }: OwnService): ReadonlyMap<NodeId, LocalFindings> {
+function findingsOf(node: MusterNode, findings: PodFindings | undefined): ReadonlyMap<NodeId, LocalFindings> {
   const found = new Map<NodeId, LocalFindings>();
   for (const [id, refusedCertificate] of node.refusedCertificates()) found.set(id, { refusedCertificate });
   return findings === undefined ? found : found.set(node.id, { ...found.get(node.id), ...findings });

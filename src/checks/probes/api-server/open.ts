@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import type { Logger } from 'pino';
 import { err, ok } from '../../../base/result.ts';
-import type { Metrics } from '../../../metrics/metrics.ts';
 import { systemClock } from '../../../driver/clock.ts';
-import type { MusterNode } from '../../../node/muster-node.ts';
+import type { CoreDriver } from '../../../driver/core-driver.ts';
 import { WITHOUT_ENDPOINT } from '../../../driver/own-metadata.ts';
+import type { Metrics } from '../../../metrics/metrics.ts';
 import type { EffectiveConfig } from '../../../platform/config/effective.ts';
 import { given } from '../../../platform/config/read.ts';
 import { type FileKind, ReloadedFile } from '../../../platform/files/reloaded-file.ts';
@@ -46,30 +46,30 @@ export async function openAuthority(
 }
 
 /**
- * Creates the monitor that checks the API server of a node's cluster and lets the node publish the result.
+ * Creates the monitor that checks the API server of a node's cluster and lets the driver publish the result.
  *
  * @param current returns the configuration after the last reload
  * @param authority from {@link openAuthority}
  */
 export function monitorApiServer(
-  node: MusterNode,
+  driver: CoreDriver,
   current: () => EffectiveConfig,
   authority: ReloadedFile<string> | undefined,
   logger: Logger,
 ): ApiServerMonitor {
   const { cluster, hasAuthServer } = current();
   const tlsServerName = cluster.apiTlsServerName;
-  node.observe({ musterVersion: version, ...given({ hasAuthServer, tlsServerName }) });
+  driver.observe({ musterVersion: version, ...given({ hasAuthServer, tlsServerName }) });
   return new ApiServerMonitor({
-    endpoint: () => node.metadata.apiEndpoint,
+    endpoint: () => driver.metadata.current.apiEndpoint,
     configuredEndpoint: () => current().cluster.apiEndpoint,
     tlsServerName,
     insideUrl: cluster.apiCheckUrl,
     tokenFile: cluster.apiTokenFile,
-    known: () => node.observations,
+    known: () => driver.metadata.observations,
     authority: () => authority?.current,
-    hasRoomFor: (certificateAuthority) => node.hasRoomForAuthority(certificateAuthority),
-    publish: (observations) => node.observe({ ...WITHOUT_ENDPOINT, ...observations }),
+    hasRoomFor: (certificateAuthority) => driver.metadata.hasRoomForAuthority(certificateAuthority),
+    publish: (observations) => driver.observe({ ...WITHOUT_ENDPOINT, ...observations }),
     logger,
     now: () => systemClock().wall,
   });

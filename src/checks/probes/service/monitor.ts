@@ -1,15 +1,16 @@
 import type { Logger } from 'pino';
-import { millis, type NodeId, type UnixMillis } from '../../../base/brands.ts';
+import { millis, type UnixMillis } from '../../../base/brands.ts';
 import { PUBLIC_CAUSE, UNCHECKED } from '../../../base/service-causes.ts';
 import { isFailing } from '../../../base/steady-health.ts';
+import type { CoreDriver } from '../../../driver/core-driver.ts';
 import { COPY_PROBLEM } from '../../../memberlist/verdict/problems.ts';
 import type { Metrics } from '../../../metrics/metrics.ts';
-import type { MusterNode } from '../../../node/muster-node.ts';
-import type { OverridesState } from '../../../node/overrides.ts';
 import { type EffectiveConfig, isReplica } from '../../../platform/config/effective.ts';
+import type { OverridesState } from '../../../platform/config/overrides.ts';
 import { expiresSoon } from '../../../platform/net/public-certificate.ts';
 import { type PublicResult, requestPublicUrl } from '../../../platform/net/public-url.ts';
-import type { Check, PodFindings, PodRuntime, Publication, ServerFinding } from '../../pod/contract.ts';
+import type { SiblingCalls } from '../../../transport/sibling-calls.ts';
+import type { Check, PodRuntime, Publication, ServerFinding } from '../../pod/contract.ts';
 import { Pod } from '../../pod/pod.ts';
 import { UNLISTED_WARNING } from '../../pod/siblings.ts';
 import type { Finding } from '../api-server/probe.ts';
@@ -38,7 +39,9 @@ type Cluster = EffectiveConfig['cluster'];
 type ServiceSettings = Partial<Pick<Cluster, keyof Cluster & `service${string}`>>;
 
 interface ServiceMonitorOptions {
-  readonly node: Pick<MusterNode, 'observations' | 'observe' | 'replica' | 'onStep'>;
+  readonly driver: Pick<CoreDriver, 'core' | 'observe' | 'take' | 'onStep'>;
+  /** It is undefined without the setting `siblings`. */
+  readonly siblings?: SiblingCalls | undefined;
   readonly config: Pick<EffectiveConfig, 'drainTimeout' | 'replicated' | 'rollingUpdate'> & {
     readonly cluster: ServiceSettings;
   };
@@ -53,12 +56,12 @@ interface ServiceMonitorOptions {
 }
 
 /**
- * Publishes the address and the health of the server beside the agent (docs/reference/health.md, "Health of services").
- * It connects a {@link Pod}, which makes the decisions, with the node, the network, the clock and the log.
+ * Builds the {@link Pod} that judges the server beside the agent, applies the service's settings, and logs what the pod
+ * finds (docs/reference/health.md, "Health of services"). The pod gives its verdicts straight to the driver.
  */
 export class ServiceMonitor {
+  readonly pod: Pod;
   readonly #options: ServiceMonitorOptions;
-  readonly #pod: Pod;
   /** The check, and the settings that it was made from. */
   #target: { readonly key: string; readonly check: Check | undefined } | undefined;
   /** Whether the agent has started with a check URL, which may come from the overrides in its snapshot. */
@@ -79,18 +82,21 @@ export class ServiceMonitor {
   #startProblems: Set<string> | undefined = new Set();
 
   constructor(options: ServiceMonitorOptions) {
-    const { node, config, now } = options;
+    const { driver, siblings, config, now } = options;
     this.#options = options;
     this.#startsWithCheck = config.cluster.serviceCheckUrl !== undefined;
     const runtime: PodRuntime = {
-      ...node.replica,
+      siblings,
+      record: () => driver.core?.sharedRecord,
+      isClone: () => driver.core?.isClone === true,
+      input: (input) => driver.take(input),
+      observe: (fields) => driver.observe(fields),
       now: () => ({ monotonic: millis(performance.now()), wall: now() }),
-      after: timersForStart(node.replica.siblings === undefined ? 0 : START_MS),
-      observe: (fields) => node.observe(fields),
+      after: timersForStart(siblings === undefined ? 0 : START_MS),
       published: (publication) => this.#logChange(publication),
       checked: (found) => this.#noteCheck(found),
     };
-    this.#pod = new Pod(runtime, { isReplica: isReplica(config), drainTimeoutMs: config.drainTimeout });
+    this.pod = new Pod(runtime, { isReplica: isReplica(config), drainTimeoutMs: config.drainTimeout });
   }
 
   /**
@@ -98,22 +104,7 @@ export class ServiceMonitor {
    * member.
    */
   get isFirstCheckOpen(): boolean {
-    return this.#startsWithCheck && !this.#pod.knowsService;
-  }
-
-  /** See {@link Pod.findings}. */
-  get findings(): PodFindings | undefined {
-    return this.#pod.findings;
-  }
-
-  /** See {@link Pod.reliesOnCalls}. */
-  get reliesOnCalls(): boolean {
-    return this.#pod.reliesOnCalls;
-  }
-
-  /** See {@link Pod.tellSiblings}. */
-  tellSiblings(id: NodeId): void {
-    this.#pod.tellSiblings(id);
+    return this.#startsWithCheck && !this.pod.knowsService;
   }
 
   get publicResult(): PublicResult | undefined {
@@ -122,13 +113,13 @@ export class ServiceMonitor {
 
   /** A warning with its remedy if this agent is a copy of its member, such as one restored from a backup. */
   get copyProblem(): string | undefined {
-    return this.#pod.isCopy ? COPY : undefined;
+    return this.pod.isCopy ? COPY : undefined;
   }
 
   /** A warning with its remedy if the DNS name of the sibling pods (MUSTER_SIBLINGS) does not work. */
   get siblingsProblem(): string | undefined {
-    if (!this.#pod.isUnlisted) return undefined;
-    const name = this.#options.node.replica.siblings?.name;
+    if (!this.pod.isUnlisted) return undefined;
+    const name = this.#options.siblings?.name;
     const remedy = 'Correct MUSTER_SIBLINGS, or create a headless Service of this name that selects the pods.';
     return `${UNLISTED_WARNING}, ${name}, so a failed service stays listed for at least 10 s. ${remedy}`;
   }
@@ -147,15 +138,14 @@ export class ServiceMonitor {
    */
   nodeStarted(): void {
     this.#hasNodeStarted = true;
-    const { node } = this.#options;
-    const { siblings } = node.replica;
-    if (siblings !== undefined) siblings.serve = (request, respond) => this.#pod.serve(request, respond);
-    node.onStep(() => {
-      this.#pod.review();
+    const { driver, siblings } = this.#options;
+    if (siblings !== undefined) siblings.serve = (request, respond) => this.pod.serve(request, respond);
+    driver.onStep(() => {
+      this.pod.review();
       this.#noticeCopy();
       this.#noticeUnlisted();
     });
-    this.#pod.start();
+    this.pod.start();
   }
 
   configure(settings: ServiceSettings, overrides: OverridesState = 'valid'): void {
@@ -163,7 +153,7 @@ export class ServiceMonitor {
     const { serviceUrl, serviceMaintenance, serviceCheckUrl: url, serviceCheckHost, serviceCheckVerify } = settings;
     if (!this.#hasNodeStarted) this.#startsWithCheck = url !== undefined;
     const isChecked = url !== undefined || (serviceUrl !== undefined && overrides === 'neverValid');
-    this.#options.node.observe({
+    this.#options.driver.observe({
       serviceUrl,
       serviceMaintenance,
       lacksServiceCheck: (serviceUrl !== undefined && url === undefined) || undefined,
@@ -177,21 +167,21 @@ export class ServiceMonitor {
       this.#logged = '';
     }
     this.#configurePublic(isChecked ? settings : {});
-    this.#pod.configure(this.#target.check, settings.serviceTolerance);
+    this.pod.configure(this.#target.check, settings.serviceTolerance);
   }
 
   /** Stops vouching for the service, because this pod is shutting down. See {@link Pod.part}. */
   async part(): Promise<void> {
     this.#isStopped = true;
     return new Promise((resolve) => {
-      this.#pod.part(resolve);
+      this.pod.part(resolve);
     });
   }
 
   /** Stops all checks, and leaves the member's published record as it is. */
   stop(): void {
     this.#isStopped = true;
-    this.#pod.stop();
+    this.pod.stop();
   }
 
   #configurePublic({ serviceUrl = '', servicePublicCheck: path }: ServiceSettings): void {
@@ -202,11 +192,11 @@ export class ServiceMonitor {
     this.#publicResult = undefined;
     this.#showCertificate(undefined);
     if (url === undefined) {
-      this.#pod.stopPublicCheck();
+      this.pod.stopPublicCheck();
       return;
     }
     const certificates = new PublicCertificates();
-    this.#pod.startPublicCheck<PublicResult>(
+    this.pod.startPublicCheck<PublicResult>(
       (report) => void requestPublic(new URL(url)).then(report),
       (result) => {
         this.#publicResult = result;
@@ -218,10 +208,10 @@ export class ServiceMonitor {
   }
 
   #showCertificate(validity: PublicResult['validity']): void {
-    const { node, metrics, now } = this.#options;
+    const { driver, metrics, now } = this.#options;
     metrics?.showServiceCertificate(validity);
     const warns = validity !== undefined && expiresSoon(validity, now());
-    node.observe({ serviceCertificateExpiresAt: warns ? new Date(validity.to).toISOString() : undefined });
+    driver.observe({ serviceCertificateExpiresAt: warns ? new Date(validity.to).toISOString() : undefined });
   }
 
   #noticeInconclusive({ verdict, cause }: PublicResult): void {
@@ -255,15 +245,15 @@ export class ServiceMonitor {
 
   #noticeCopy(): void {
     const { logger, metrics } = this.#options;
-    if (this.#pod.isCopy === this.#wasCopy) return;
-    this.#wasCopy = this.#pod.isCopy;
+    if (this.pod.isCopy === this.#wasCopy) return;
+    this.#wasCopy = this.pod.isCopy;
     metrics?.waitingCopy.set(Number(this.#wasCopy));
     if (this.#wasCopy) logger.error({ code: 'REPLICA_IS_COPY' }, COPY);
     else logger.info({ code: 'REPLICA_IS_NO_COPY' }, 'this agent is no longer a copy, and now publishes its status');
   }
 
   #noticeUnlisted(): void {
-    if (this.#hasLoggedUnlisted || !this.#pod.isUnlisted) return;
+    if (this.#hasLoggedUnlisted || !this.pod.isUnlisted) return;
     this.#hasLoggedUnlisted = true;
     this.#options.logger.warn({ code: 'SIBLINGS_CANNOT_CALL' }, this.siblingsProblem);
   }

@@ -1,11 +1,11 @@
 import { pino } from 'pino';
 import { onTestFinished, vi } from 'vitest';
+import { millis, unixMillis } from '../../../../src/base/brands.ts';
 import type { Finding } from '../../../../src/checks/probes/api-server/probe.ts';
 import { ServiceMonitor } from '../../../../src/checks/probes/service/monitor.ts';
 import type { probeService } from '../../../../src/checks/probes/service/probe.ts';
-import { millis, unixMillis } from '../../../../src/base/brands.ts';
-import { createMetrics } from '../../../../src/metrics/metrics.ts';
 import { OwnMetadata } from '../../../../src/driver/own-metadata.ts';
+import { createMetrics } from '../../../../src/metrics/metrics.ts';
 import type { PublicResult, requestPublicUrl } from '../../../../src/platform/net/public-url.ts';
 import { freeze } from '../../../helpers/general/fake-time.ts';
 
@@ -36,11 +36,9 @@ export function agent(
   const metrics = createMetrics({ version: '1.2.3', process: false });
   const probe = vi.fn<typeof probeService>(async () => first);
   const monitor = new ServiceMonitor({
-    node: {
-      get observations() {
-        return own.observations;
-      },
-      replica: { siblings: undefined, record: () => undefined, input: () => undefined },
+    driver: {
+      core: undefined,
+      take: () => undefined,
       onStep: () => () => undefined,
       observe: (next) => {
         const before = own.observations.service;

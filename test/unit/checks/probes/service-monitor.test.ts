@@ -2,10 +2,10 @@ import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { createServer as createTcpServer } from 'node:net';
 import { describe, expect, test, vi } from 'vitest';
-import { probeService } from '../../../../src/checks/probes/service/probe.ts';
 import { millis } from '../../../../src/base/brands.ts';
-import { listen } from '../../../helpers/node/api-monitor.ts';
+import { probeService } from '../../../../src/checks/probes/service/probe.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
+import { listen } from '../../../helpers/node/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../../../helpers/platform/certificates.ts';
 import { agent, BUSY, CHECKED, READY, REFUSED } from './monitored-service.ts';
 
@@ -222,9 +222,9 @@ describe('the health of the service', () => {
   test('the cause of a failed check is forgotten once the server is READY again', async () => {
     const { monitor, pass } = agent(READY);
     await pass(15, BUSY);
-    expect(monitor.findings?.lastCheckFailure).toBe(BUSY.message);
+    expect(monitor.pod.findings?.lastCheckFailure).toBe(BUSY.message);
     await pass(5, READY);
-    expect(monitor.findings?.lastCheckFailure).toBeUndefined();
+    expect(monitor.pod.findings?.lastCheckFailure).toBeUndefined();
   });
 
   test('parting ends the checks, and does not hold up the shutdown', async () => {

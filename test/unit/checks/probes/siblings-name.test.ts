@@ -2,16 +2,16 @@ import { createServer } from 'node:http';
 import { Registry } from '@prometheus-io/client';
 import { pino } from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ServiceMonitor } from '../../../../src/checks/probes/service/monitor.ts';
 import { millis, unixMillis } from '../../../../src/base/brands.ts';
 import { warning } from '../../../../src/base/finding.ts';
-import { checkAgent } from '../../../../src/cli/doctor/agent.ts';
-import type { SiblingCalls } from '../../../../src/transport/sibling-calls.ts';
-import { declarerIn } from '../../../../src/platform/observability/server-metrics.ts';
 import type { Relation, SiblingNetwork } from '../../../../src/checks/pod/contract.ts';
 import { UNLISTED_WARNING } from '../../../../src/checks/pod/siblings.ts';
-import { listen } from '../../../helpers/node/api-monitor.ts';
+import { ServiceMonitor } from '../../../../src/checks/probes/service/monitor.ts';
+import { checkAgent } from '../../../../src/cli/doctor/agent.ts';
+import { declarerIn } from '../../../../src/platform/observability/server-metrics.ts';
+import type { SiblingCalls } from '../../../../src/transport/sibling-calls.ts';
 import { freeze } from '../../../helpers/general/fake-time.ts';
+import { listen } from '../../../helpers/node/api-monitor.ts';
 import { info } from '../../cli/fixture.ts';
 
 const [OWN, OTHER] = ['10.0.0.1', '10.0.0.2'];
@@ -33,10 +33,11 @@ function replica(network: Partial<SiblingNetwork> = {}) {
   };
   const waitingCopy = declarerIn(new Registry()).gauge('copy', 'copy');
   const monitor = new ServiceMonitor({
-    node: {
-      observations: {},
+    siblings: siblings as SiblingCalls,
+    driver: {
+      core: undefined,
       observe: () => undefined,
-      replica: { siblings: siblings as SiblingCalls, record: () => undefined, input: () => undefined },
+      take: () => undefined,
       onStep: (listener) => {
         step = listener;
         return () => undefined;
