@@ -152,3 +152,18 @@ describe('the expiry of the public certificate', () => {
     expect(own.observations.serviceCertificateExpiresAt).toBeUndefined();
   });
 });
+
+test('the failed check in the record changes only together with the message that it is about', async () => {
+  const { own, requestPublic, pass } = agent(READY, BOTH);
+  await pass(1, READY);
+  requestPublic.mockResolvedValue({ verdict: 'failed', cause: 'returned 502', status: 502 });
+  await pass(45, READY);
+  const seen = new Set<string>();
+  for (let second = 0; second < 30; second += 1) {
+    const { service, failedCheck } = own.observations;
+    seen.add(`${failedCheck}: ${service?.message}`);
+    requestPublic.mockResolvedValue(REDIRECTED);
+    await pass(1, READY);
+  }
+  expect([...seen]).toEqual(['gateway: its public URL returned 502', 'public: its public URL returned 302']);
+});
