@@ -8,12 +8,12 @@ import { ExplainedError, errorMessage, quote, short } from '../../base/text.ts';
 import { isRevoked, refusedUpTo, wasRemoved } from '../../directives/revocation.ts';
 import { type PolicyTrust, verifyDirective } from '../../directives/signature.ts';
 import { showsAuthServer } from '../../memberlist/verdict/auth-server.ts';
-import { staggered } from '../../platform/net/staggered.ts';
 import { publicKeyOf } from '../../platform/security/user-key.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
+import type { AuthServerAddress } from '../../remote/auth-server/client.ts';
 import { fetchSignInInfo, isAuthServerOf, originOf } from '../../remote/auth-server/identify.ts';
 import { NOT_OBEYED, PolicyServer } from '../../remote/auth-server/policy-server.ts';
-import { SERVER_SEARCH } from '../../remote/auth-server/search.ts';
+import { type Search, searchServers } from '../../remote/auth-server/search.ts';
 import { type NodeAccess, nodeName } from '../../remote/node-access.ts';
 import { type Directive, hashOf } from '../../store/directive.ts';
 import { DirectiveSet, type Directives } from '../../store/directive-set.ts';
@@ -113,9 +113,10 @@ export async function openAuthServer(
       onlyReachableProblem(listed, requirements) ?? `${CLUSTER_LIST} has no cluster to send to: ${advice}`,
     );
   }
-  const tryOne = async ({ id, url }: Candidate): Promise<Result<Opened, string>> => {
+  const tryOne = async (candidate: AuthServerAddress): Promise<Result<Opened, string>> => {
+    const { id, url } = candidate;
     const invited = requirements.acceptsExpired === true ? listed.find((cluster) => cluster.id === id) : undefined;
-    const address = { url, mesh, id, ca, mayHaveExpired: invited && Date.parse(invited.notBefore) };
+    const address = { ...candidate, ca, mayHaveExpired: invited && Date.parse(invited.notBefore) };
     let server: PolicyServer | undefined;
     // The server that is found must outlive the search, so it gets the signal of the command.
     const serverFor = (key: KeyObject) => (server = PolicyServer.ofAuthServer(address, key, ended));
@@ -130,7 +131,7 @@ export async function openAuthServer(
       : await whyReportedRevoked(usable, requirements.excluding, ended);
     return why === undefined ? ok(usable) : err(why);
   };
-  const { found, tried, failures } = await search(candidates, tryOne, listed, run);
+  const { found, tried, failures } = await search({ candidates, trust: { mesh, ca } }, tryOne, listed, run);
   const before = found === undefined ? tried : candidates.findIndex(({ id }) => id === found.id);
   const removed = listed.filter((cluster) => found !== undefined && isRemovedEntry(found.directives, cluster));
   const causes = candidates
@@ -208,8 +209,8 @@ interface SearchOutcome {
  * is repeated without that server.
  */
 async function search(
-  candidates: readonly Candidate[],
-  tryOne: (candidate: Candidate) => Promise<Result<Opened, string>>,
+  servers: Pick<Search<Candidate>, 'candidates' | 'trust'>,
+  tryOne: (candidate: AuthServerAddress) => Promise<Result<Opened, string>>,
   listed: readonly InvitedCluster[],
   run: Connected,
 ): Promise<SearchOutcome> {
@@ -228,13 +229,13 @@ async function search(
   const signal = AbortSignal.any([run.ended, enough.signal]);
   const { winner, failures } = await run.withProgress(
     () => 'Connecting to the mesh',
-    async () => staggered(candidates, attempt, { ...SERVER_SEARCH, signal }),
+    async () => searchServers({ ...servers, ended: signal }, attempt),
   );
   const usable = winner === undefined ? cutOff.toSorted((a, b) => reachOf(b) - reachOf(a)) : [winner.value];
   for (const [at, one] of usable.entries()) {
     if (await hasValidSignatures(one, run, usable[at - 1])) continue;
     const tryOthers: typeof tryOne = async (each) => (each.id === one.id ? err(INVALID_SIGNATURE) : tryOne(each));
-    return search(candidates, tryOthers, listed, run);
+    return search(servers, tryOthers, listed, run);
   }
   const isTrusted = (one: Opened): boolean =>
     !usable.some(({ directives }) => isRevoked(directives, one.id, one.server.certificate));

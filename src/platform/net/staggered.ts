@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { Duplex } from 'node:stream';
 import type { Result } from '../../base/result.ts';
 
-interface Schedule {
+export interface Schedule {
   /** How long the first candidate is tried alone. */
   readonly headStartMs: number;
   /** The time between the starts of the other candidates. Default: `headStartMs`. */
@@ -12,7 +12,7 @@ interface Schedule {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface StaggeredOutcome<Candidate, Value, Failure> {
+export interface StaggeredOutcome<Candidate, Value, Failure> {
   /**
    * The first success. It is absent if all attempts have failed, or if the time limit or the signal has ended the
    * search.

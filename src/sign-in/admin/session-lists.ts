@@ -11,18 +11,18 @@ import { ExplainedError } from '../../base/text.ts';
 import { isRevoked } from '../../directives/revocation.ts';
 import { authServerPresence } from '../../memberlist/verdict/auth-server.ts';
 import type { RequestError } from '../../platform/net/json-client.ts';
-import { staggered } from '../../platform/net/staggered.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import { authUrlOf } from '../../remote/auth-server/auth-url.ts';
 import type { AuthServerClient } from '../../remote/auth-server/client.ts';
 import type { PolicyServer } from '../../remote/auth-server/policy-server.ts';
-import { SERVER_SEARCH } from '../../remote/auth-server/search.ts';
+import { searchServers } from '../../remote/auth-server/search.ts';
 import type { Directives } from '../../store/directive-set.ts';
+import type { KnownAuthServer } from '../api-client/auth-api.ts';
 import { isAboutClock } from '../api-client/refusals.ts';
 import { isForAllClusters } from '../login/credentials/user.ts';
 import type { Profile } from '../login/profile/profile.ts';
 import { contact, serverBehind } from '../login/routes/contact.ts';
-import { LoginRoutes, type ServerRoute } from '../login/routes/login-routes.ts';
+import { LoginRoutes } from '../login/routes/login-routes.ts';
 import { SESSION_LIST } from '../protocol/listing.ts';
 
 const AT_ONCE = 16;
@@ -112,20 +112,16 @@ export async function listWithLogin(
 }
 
 async function findGateway(profile: Profile, ended: AbortSignal) {
-  const { mesh, ca, revoked } = profile;
   const routes = new LoginRoutes(profile);
-  const open = async ({ id, url }: ServerRoute, signal: AbortSignal) => {
-    const server = routes.clientOf({ id, url }, signal);
-    const members = await server.members();
+  const open = async (server: KnownAuthServer, signal: AbortSignal) => {
+    const client = routes.clientOf(server, signal);
+    const members = await client.members();
     if (!members.ok) return err(members.error.message);
-    const issued = await server.ticket();
-    return ok({
-      gateway: { id, url, mesh, ca, revoked, ticket: issued.ok ? issued.value : undefined },
-      members: members.value,
-    });
+    const issued = await client.ticket();
+    return ok({ gateway: { ...server, ticket: issued.ok ? issued.value : undefined }, members: members.value });
   };
-  const servers = routes.serversForTicket();
-  const { winner, failures } = await staggered(servers, open, { ...SERVER_SEARCH, signal: ended });
+  const candidates = routes.serversForTicket().map(({ id, url }) => ({ id, url }));
+  const { winner, failures } = await searchServers({ candidates, trust: profile, ended }, open);
   if (winner !== undefined) return winner.value;
   const [problem = 'none responds in time'] = failures.values();
   throw new ExplainedError(`no sign-in server of your login lists the clusters: ${problem}`);

@@ -5,12 +5,11 @@ import { err, ok } from '../../base/result.ts';
 import { ExplainedError, printable, short } from '../../base/text.ts';
 import { offersSignIn } from '../../memberlist/verdict/auth-server.ts';
 import type { RequestError, Requested } from '../../platform/net/json-client.ts';
-import { staggered } from '../../platform/net/staggered.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import { authUrlOf } from '../../remote/auth-server/auth-url.ts';
 import { originOf } from '../../remote/auth-server/identify.ts';
 import { whyRevoked } from '../../remote/auth-server/revocations.ts';
-import { SERVER_SEARCH } from '../../remote/auth-server/search.ts';
+import { searchServers } from '../../remote/auth-server/search.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import { AuthApi, type KnownAuthServer } from '../api-client/auth-api.ts';
 import { isBlocked } from '../api-client/refusals.ts';
@@ -165,14 +164,12 @@ async function listAnywhere(
   { ended, warn }: Invocation,
 ): Requested<Listing> {
   const others = previous === undefined ? [] : new LoginRoutes(previous).alternativesTo({ id: server.id });
-  // Verify all candidates with the CA that the person has just trusted, which may differ from the stored CA.
-  const { mesh, ca, revoked } = server;
-  const candidates = [server, ...others.map(({ id, url }) => ({ id, url, mesh, ca, revoked }))];
   const attempt = async (candidate: KnownAuthServer, signal: AbortSignal) => {
     const listing = await list(candidate, user, signal);
     return listing.ok && listing.value.problem === undefined ? listing : err(listing);
   };
-  const { winner, failures } = await staggered(candidates, attempt, { ...SERVER_SEARCH, signal: ended });
+  // Verify all candidates with the CA that the person has just trusted, which may differ from the stored CA.
+  const { winner, failures } = await searchServers({ candidates: [server, ...others], trust: server, ended }, attempt);
   const first = failures.get(server) ?? err({ message: `${server.id} does not list the members of the mesh in time` });
   if (winner === undefined) return first;
   const problem = first.ok ? (first.value.problem ?? '') : first.error.message;

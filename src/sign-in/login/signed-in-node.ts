@@ -1,6 +1,6 @@
 import { err, ok, type Result } from '../../base/result.ts';
 import { type JsonResponse, type RequestError, unreachable } from '../../platform/net/json-client.ts';
-import { staggered } from '../../platform/net/staggered.ts';
+import { searchServers } from '../../remote/auth-server/search.ts';
 import type { NodeAccess } from '../../remote/node-access.ts';
 import { isAboutClock, isBlocked } from '../api-client/refusals.ts';
 import { BLOCKED_MESSAGE } from '../protocol/paths.ts';
@@ -44,11 +44,10 @@ export class SignedInNode implements NodeAccess {
       // Every server would refuse an invalid request, so that ends the search too.
       return response.ok || response.error.status === BAD_REQUEST ? ok(response) : response;
     };
-    const { winner, failures } = await staggered(
-      servers,
+    const { winner, failures } = await searchServers(
+      { candidates: servers, trust: this.#profile, ended: signal, schedule: { headStartMs: NEXT_SERVER_MS } },
       // Stored credentials that cannot sign a request count as a login that has ended.
       async (server, ended) => attempt(server, ended).catch(() => err(undefined)),
-      { headStartMs: NEXT_SERVER_MS, signal },
     );
     if (winner !== undefined) {
       this.#servers = [winner.candidate, ...servers.filter((other) => other !== winner.candidate)];

@@ -5,17 +5,15 @@
 
 import { err, ok, type Result } from '../../../base/result.ts';
 import { ExplainedError } from '../../../base/text.ts';
-import { staggered } from '../../../platform/net/staggered.ts';
 import { parseCertificates } from '../../../platform/security/credentials.ts';
 import {
   authoritiesOfFile,
-  fetchSignInInfo,
-  isAuthServerOf,
+  type Identified,
   originOf,
   whyServerRevoked,
 } from '../../../remote/auth-server/identify.ts';
 import { whyRevoked } from '../../../remote/auth-server/revocations.ts';
-import { SERVER_SEARCH } from '../../../remote/auth-server/search.ts';
+import { searchAddresses } from '../../../remote/auth-server/search.ts';
 import type { CredentialFlags } from '../credentials/authenticate.ts';
 import { keyProblem } from '../credentials/user.ts';
 import type { Invocation } from '../invocation.ts';
@@ -120,28 +118,26 @@ async function findGateway(
   { ended, warn }: Invocation,
 ): Promise<FoundServer | undefined> {
   const { mesh, ca, revoked } = known;
-  const routes = new LoginRoutes(known);
-  const others = routes.alternativesTo({ origin: meant.url });
+  const others = new LoginRoutes(known).alternativesTo({ origin: meant.url });
   if (ca === undefined || !meant.url.startsWith('https:') || others.length === 0) return undefined;
   const pinned = await pinnedProvider(known);
 
-  const askMeant = async (signal: AbortSignal): Promise<GatewayAttempt> => {
-    const response = await fetchSignInInfo(meant.url, { ca }, signal);
-    const hasResponded = response.ok || response.error.failure === 'other_authority';
-    if (!response.ok || !isAuthServerOf(mesh, response.value)) {
-      const problem = response.ok ? `${meant.url} is not a sign-in server of ${mesh}` : response.error.message;
+  const judgeMeant = (info: Identified): GatewayAttempt => {
+    if (!info.ok) {
+      const refusal = info.error;
+      const hasResponded = refusal.kind !== 'request' || refusal.error.failure === 'other_authority';
       // If something else responds at an address that the person has typed, leave it to `findServer`. The person may
       // mean another mesh that has this address now.
-      return hasResponded && given !== undefined ? ok(undefined) : err({ problem, hasResponded });
+      const isSomethingElse = hasResponded && refusal.kind !== 'revoked';
+      return isSomethingElse && given !== undefined ? ok(undefined) : err({ problem: refusal.message, hasResponded });
     }
-    const info = response.value;
-    const change = usesProvider && given === undefined ? pinned && providerChange(info, pinned) : undefined;
-    const problem = whyServerRevoked(revoked, info) ?? (change && `${info.cluster} ${change}`);
-    return problem === undefined ? ok(foundAt(meant.url, ca, info)) : err({ problem, hasResponded });
+    const change = usesProvider && given === undefined ? pinned && providerChange(info.value, pinned) : undefined;
+    if (change === undefined) return ok(foundAt(meant.url, ca, info.value));
+    return err({ problem: `${info.value.cluster} ${change}`, hasResponded: true });
   };
-  const askOther = async ({ id, url }: NamedServer, signal: AbortSignal): Promise<GatewayAttempt> => {
-    const info = await routes.identify(url, signal);
-    if (info === undefined || info.cluster !== id) return err(undefined);
+  const judgeOther = ({ id, url }: NamedServer, identified: Identified): GatewayAttempt => {
+    if (!identified.ok || identified.value.cluster !== id) return err(undefined);
+    const info = identified.value;
     // A login that uses neither a provider nor a token has a key, which the server must accept.
     if (!usesProvider && keyProblem(info) !== undefined) return err(undefined);
     const change = usesProvider ? providerChange(info, pinned) : undefined;
@@ -149,9 +145,10 @@ async function findGateway(
     warn(`${id} is skipped as a gateway: it ${change}`);
     return err(undefined);
   };
-  const ask = async (candidate: NamedServer, signal: AbortSignal) =>
-    candidate === meant ? askMeant(signal) : askOther(candidate, signal);
-  const { winner, failures } = await staggered([meant, ...others], ask, { ...SERVER_SEARCH, signal: ended });
+  const { winner, failures } = await searchAddresses(
+    { candidates: [meant, ...others], trust: { mesh, ca, revoked }, ended },
+    async ({ candidate, info }) => (candidate === meant ? judgeMeant(info) : judgeOther(candidate, info)),
+  );
   const { problem = `${meant.url} does not answer`, hasResponded = false } = failures.get(meant) ?? {};
   if (winner === undefined) {
     const isPublicAddress = given !== undefined && originOf(given) !== meant.url;

@@ -2,7 +2,7 @@ import { checkServerIdentity } from 'node:tls';
 import { printable } from '../../../base/text.ts';
 import { tlsTo } from '../../../platform/security/certificate.ts';
 import { identityOf } from '../../../remote/auth-server/client.ts';
-import { fetchSignInInfo, isCredible, originOf } from '../../../remote/auth-server/identify.ts';
+import { identifyServer, originOf } from '../../../remote/auth-server/identify.ts';
 import { whyRevoked } from '../../../remote/auth-server/revocations.ts';
 import type { SignInInfo } from '../../../remote/auth-server/sign-in-info.ts';
 import { gatewayOf } from '../../../remote/auth-server/tunnel.ts';
@@ -78,8 +78,8 @@ export class LoginRoutes<Known extends KnownGateways = KnownGateways> {
    */
   async identify(url: string, ended: AbortSignal): Promise<SignInInfo | undefined> {
     const { mesh, ca, revoked } = this.#known;
-    const info = ca === undefined ? undefined : await fetchSignInInfo(url, { ca }, ended);
-    return info?.ok === true && isCredible(info.value, mesh, revoked) ? info.value : undefined;
+    const info = ca === undefined ? undefined : await identifyServer(url, { mesh, ca, revoked }, ended);
+    return info?.ok === true ? info.value : undefined;
   }
 
   /**

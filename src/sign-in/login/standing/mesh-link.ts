@@ -2,18 +2,18 @@ import type { KeyObject } from 'node:crypto';
 import { err, ok, type Result } from '../../../base/result.ts';
 import { ExplainedError, errorMessage, printable, short } from '../../../base/text.ts';
 import { isPermanent, type RequestError, type Requested } from '../../../platform/net/json-client.ts';
-import { staggered } from '../../../platform/net/staggered.ts';
 import { readKeyFile } from '../../../platform/security/key-file.ts';
 import { fetchMesh, fetchRemoved, type Mesh } from '../../../remote/agent-api.ts';
 import {
   authoritiesOfFile,
-  fetchSignInInfo,
-  isAuthServerOf,
+  checkServer,
+  type Demands,
+  type Identified,
   originOf,
-  whyServerRevoked,
+  type Refusal,
 } from '../../../remote/auth-server/identify.ts';
 import { whyRevoked, withReport } from '../../../remote/auth-server/revocations.ts';
-import { SERVER_SEARCH } from '../../../remote/auth-server/search.ts';
+import { searchAddresses } from '../../../remote/auth-server/search.ts';
 import type { SignInInfo } from '../../../remote/auth-server/sign-in-info.ts';
 import type { NodeAccess } from '../../../remote/node-access.ts';
 import { AuthApi } from '../../api-client/auth-api.ts';
@@ -166,22 +166,31 @@ export class MeshLink {
     return second;
   }
 
-  async #firstOf(candidates: readonly string[], ca: string, key: KeyObject): Promise<Attempt> {
+  async #firstOf(urls: readonly string[], ca: string, key: KeyObject): Promise<Attempt> {
     const { ended, warn } = this.#program;
-    const urls = [...new Set(candidates)].slice(0, MAX_GATEWAYS);
+    const candidates = [...new Set(urls)].slice(0, MAX_GATEWAYS).map((url) => ({ url }));
+    const trust = { ca, mesh: this.#known?.mesh, revoked: this.#known?.revoked };
     // Each attempt has its own signal, so that the losing attempts can be cancelled while the chosen client stays in
     // use.
     const scopes: AbortController[] = [];
-    const attempt = async (url: string): Promise<Attempt> => {
+    const attempt = async (url: string, info: Identified, signal: AbortSignal): Promise<Attempt> => {
+      const found = await serverAt(url, info, trust, { warn, ended: signal });
+      if (!found.ok) return found;
+      // A scope that began after the end of the search would never be aborted.
+      signal.throwIfAborted();
       const scope = scopeIn(ended);
       scopes.push(scope);
-      return this.#connect(url, ca, key, scope).catch((error: unknown) => err(problemOf(error)));
+      return this.#connect(found.value, key, scope);
     };
-    const { winner, failures } = await staggered(urls, attempt, { ...SERVER_SEARCH, signal: ended });
+    const { winner, failures } = await searchAddresses(
+      { candidates, trust, ended },
+      async ({ candidate, info }, signal) =>
+        attempt(candidate.url, info, signal).catch((error: unknown) => err(problemOf(error))),
+    );
     for (const scope of scopes) if (scope !== winner?.value.connection.scope) scope.abort();
-    const [preferred = ''] = urls;
+    const [preferred = { url: '' }] = candidates;
     const problem = failures.get(preferred) ?? {
-      message: `${printable(preferred)} does not respond`,
+      message: `${printable(preferred.url)} does not respond`,
       isTemporary: true,
     };
     if (winner === undefined) return err(failures.values().find((each) => each.isBlocked) ?? problem);
@@ -190,16 +199,8 @@ export class MeshLink {
   }
 
   /** @throws {Error} */
-  async #connect(url: string, ca: string, key: KeyObject, scope: AbortController): Promise<Attempt> {
-    const { mesh: expected, revoked } = this.#known ?? {};
-    const found = await identify(url, ca, { ...this.#program, ended: scope.signal });
-    if (!found.ok) return found;
-    const { server, info } = found.value;
-    const mesh = expected ?? info.mesh;
-    if (!isAuthServerOf(mesh, info))
-      return err({ message: `${printable(url)} is not a sign-in server of the mesh ${mesh}`, isTemporary: false });
-    const refusal = whyServerRevoked(revoked, info);
-    if (refusal !== undefined) return err({ message: refusal, isTemporary: true });
+  async #connect({ server, info }: FoundServer, key: KeyObject, scope: AbortController): Promise<Attempt> {
+    const revoked = this.#known?.revoked;
     const api = new AuthApi({ ...server, revoked }, credentialsOf(await signInWithKey(info, key)), scope.signal);
     const connection = { server, info, key, api, scope, openedAt: this.#now() };
     const listed = await listAt(connection);
@@ -207,18 +208,35 @@ export class MeshLink {
   }
 }
 
-/** Finds the auth server at an address, which may be its public one. */
-async function identify(url: string, ca: string, program: Unattended): Promise<Result<FoundServer, MeshProblem>> {
-  const info = await fetchSignInInfo(url, { ca }, program.ended);
-  if (info.ok) return ok(foundAt(url, ca, info.value));
-  if (info.error.failure !== 'other_authority') return err(refusalOf(info.error));
-  return findServer(url, ca, [], unattended(program)).then(ok, (error: unknown) => err(problemOf(error)));
+/**
+ * Returns the server that the search has identified at an address. If the address has a public certificate, it returns
+ * the server to which that leads, after the same checks.
+ *
+ * @throws {Error} if an address with another CA's certificate leads to no server
+ */
+async function serverAt(
+  url: string,
+  info: Identified,
+  demands: Demands,
+  program: Unattended,
+): Promise<Result<FoundServer, MeshProblem>> {
+  if (info.ok) return ok(foundAt(url, demands.ca, info.value));
+  const refusal = info.error;
+  if (refusal.kind !== 'request' || refusal.error.failure !== 'other_authority') return err(problemOfRefusal(refusal));
+  const found = await findServer(url, demands.ca, [], unattended(program));
+  const checked = checkServer(found.info, demands, url);
+  return checked.ok ? ok(found) : err(problemOfRefusal(checked.error));
+}
+
+function problemOfRefusal(refusal: Refusal): MeshProblem {
+  if (refusal.kind === 'request') return problemOfRequest(refusal.error);
+  return { message: refusal.message, isTemporary: refusal.kind === 'revoked' };
 }
 
 /** Fetches the memberlist. A list that may be outdated or incomplete counts as a failure. */
 async function listAt(connection: Connection): Promise<Result<Mesh, MeshProblem>> {
   const mesh = await fetchMesh(nodeOf(connection));
-  if (!mesh.ok) return err(refusalOf(mesh.error));
+  if (!mesh.ok) return err(problemOfRequest(mesh.error));
   const { warning } = mesh.value;
   return warning === undefined ? mesh : err({ message: `${connection.server.id}: ${warning}`, isTemporary: true });
 }
@@ -227,7 +245,7 @@ function nodeOf({ server, api }: Connection): NodeAccess {
   return { url: new URL(server.url), cluster: server.id, read: async (path) => api.readFromAgent(path) };
 }
 
-function refusalOf(error: RequestError): MeshProblem {
+function problemOfRequest(error: RequestError): MeshProblem {
   if (isBlocked(error)) return { message: BLOCKED_MESSAGE, isTemporary: false, isBlocked: true };
   return { message: error.message, isTemporary: !isPermanent(error) || isAboutClock(error) };
 }

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '../../../base/text.ts';
 import { gatherReports } from '../../../remote/auth-server/gather-reports.ts';
-import { isCredible } from '../../../remote/auth-server/identify.ts';
+import { checkServer } from '../../../remote/auth-server/identify.ts';
 import { byCredibility, type Revocations, whyRevoked, withReport } from '../../../remote/auth-server/revocations.ts';
 import type { SignInInfo } from '../../../remote/auth-server/sign-in-info.ts';
 import { gatewayOf } from '../../../remote/auth-server/tunnel.ts';
@@ -25,7 +25,8 @@ interface Reported {
  */
 export function withReportOf(info: SignInInfo, mesh: string, revoked: Revocations): Revocations {
   const { cluster, revoked: report } = info;
-  return report !== undefined && isCredible(info, mesh, revoked) ? withReport(revoked, cluster, report) : revoked;
+  const isCredible = checkServer(info, { mesh, revoked }).ok;
+  return report !== undefined && isCredible ? withReport(revoked, cluster, report) : revoked;
 }
 
 /**
