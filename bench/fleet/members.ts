@@ -84,7 +84,7 @@ process.on('message', (request: MembersRequest) => {
     waiting = new Set(ownIds.keys());
     hasSeen = (node) =>
       'block' in request
-        ? node.directives.get(BLOCK_KIND, request.block) !== undefined
+        ? node.directives.current.get(BLOCK_KIND, request.block) !== undefined
         : Buffer.from(node.member(nodeId(request.of))?.metadata ?? []).includes(request.label);
   }
   report({ isAccepted: true });
@@ -98,8 +98,8 @@ function observe(node: MusterNode): void {
     if (waiting.size === 0) report({ seenAt: Date.now() });
   };
   ownIds.set(node, allMembers.call(node).find(({ isLocal }) => isLocal)?.id);
-  node.onDirectives(check);
-  node.onMemberChanged(check);
+  node.directives.onChange(check);
+  node.events.onMemberChanged(check);
 }
 
 function report(message: MembersReport): void {

@@ -34,7 +34,7 @@ async function live({ ids, join }: CrowdRequest): Promise<void> {
 async function start(observer: string, join: string): Promise<void> {
   const node = localNode({ id: observer, join: [join] });
   const known = new Set<string>();
-  node.onMemberChanged((member) => {
+  node.events.onMemberChanged((member) => {
     const shown = node.member(member);
     const saw = (sight: Sight): boolean | undefined => tell({ observer, sight, member });
     if (shown?.state === 'HEALTHY') saw(known.has(member) ? 'updated' : 'appeared');

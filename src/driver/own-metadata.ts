@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_ID_BYTES } from '../base/brands.ts';
-import { Listeners } from '../base/listeners.ts';
 import { FIELDS } from '../base/member-fields.ts';
 import {
   type AuthServerHealth,
@@ -45,8 +44,6 @@ export interface KeptMetadata {
   /** The last known health of the API server, if there is one. */
   readonly apiServer?: EndpointHealth;
   readonly authServer?: AuthServerHealth;
-  /** The text of the last valid overrides file, for a start with an invalid one. */
-  readonly overrides?: string;
 }
 
 /**
@@ -93,9 +90,6 @@ export function underConfiguration(
  * it observes.
  */
 export class OwnMetadata {
-  /** See {@link KeptMetadata.overrides}. */
-  overrides: string | undefined;
-  readonly keptOverrides = new Listeners<string>();
   readonly #role: Role;
   readonly #reservedBytes: number;
   #configured: ClusterSettings;
@@ -170,7 +164,7 @@ export class OwnMetadata {
     const { apiServer: health, authServer, certificateAuthority, kubernetesVersion } = this.#observations;
     const found = { certificateAuthority, ...given({ kubernetesVersion }) };
     const apiServer = health && { endpoint: this.#published.apiEndpoint, ...health, ...found };
-    return given({ authServer, metadata: this.otherwise, apiServer, overrides: this.overrides });
+    return given({ authServer, metadata: this.otherwise, apiServer });
   }
 
   /**
@@ -210,10 +204,7 @@ export class OwnMetadata {
   }
 
   /** Restores after a restart what the node published before, as far as its configuration is the same. */
-  restore({ metadata, apiServer, authServer, overrides }: KeptMetadata): void {
-    // The listeners may configure the labels again. That comes first, or the labels that were changed over HTTP would
-    // be dropped as outdated.
-    if (overrides !== undefined) this.keptOverrides.notify(overrides);
+  restore({ metadata, apiServer, authServer }: KeptMetadata): void {
     this.#published = underConfiguration(this.#configured, metadata, this.#role === 'outbound');
     this.#observations = { ...this.#observations, ...given({ authServer }) };
     if (apiServer?.endpoint !== this.#published.apiEndpoint) return;

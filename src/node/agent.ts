@@ -1,13 +1,14 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../base/brands.ts';
+import { monitorApiServer, openAuthority } from '../checks/probes/api-server/open.ts';
+import { ServiceMonitor } from '../checks/probes/service/monitor.ts';
+import { systemClock } from '../driver/clock.ts';
+import { createRecording, Recorder } from '../driver/recorder.ts';
 import { HttpServer } from '../http/server.ts';
 import { agentWording } from '../memberlist/events/log-wording.ts';
 import { OutageHistory } from '../memberlist/outages/outages.ts';
 import type { WarningsByCode } from '../memberlist/port/port.ts';
-import { createMetrics, type Metrics } from '../metrics/metrics.ts';
-import { systemClock } from '../driver/clock.ts';
-import { MusterNode } from './muster-node.ts';
-import { createRecording, Recorder } from '../driver/recorder.ts';
+import { createMetrics } from '../metrics/metrics.ts';
 import { type EffectiveConfig, isReplica, toGossipConfig } from '../platform/config/effective.ts';
 import { CONTAINER_VARIABLE, type FlagValues } from '../platform/config/layer.ts';
 import { AGENT_CONFIG, changedSettings } from '../platform/config/load.ts';
@@ -34,18 +35,19 @@ import { leaveOnUncaughtException } from '../platform/process/process.ts';
 import { type Reloaded, RunningConfig } from '../platform/process/reload.ts';
 import { isSupervised } from '../platform/process/supervision.ts';
 import { version } from '../platform/process/version.ts';
-import { monitorApiServer, openAuthority } from '../checks/probes/api-server/open.ts';
 import { createDefaultFolder } from '../state/data-folder.ts';
 import { HistoryKeeper } from '../state/history/keeper.ts';
 import { historyStores } from '../state/history/stores.ts';
 import { memberFigures } from './diagnostics/member-figures.ts';
-import { controlPort, directivesPort, judgedListOf } from './ports/memberlist.ts';
-import { AgentOverrides } from './overrides.ts';
 import { publishRestartProblem } from './diagnostics/restart-check.ts';
-import { ServiceMonitor } from '../checks/probes/service/monitor.ts';
+import { MusterNode } from './muster-node.ts';
+import type { NodeOptions } from './options.ts';
+import { AgentOverrides } from './overrides.ts';
+import { controlPort, directivesPort } from './ports/control.ts';
+import { judgedListOf } from './ports/memberlist.ts';
+import { supervisionOf } from './ports/supervision.ts';
 import { shutDown } from './shutdown.ts';
 import { openAgentSignIn } from './sign-in/sign-in.ts';
-import { supervisionOf } from './ports/supervision.ts';
 
 /**
  * The size of the pool from which Node.js allocates small buffers, which is 64 KiB by default. A small buffer keeps its
@@ -95,21 +97,15 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
     );
   const record = recording && new Recorder(recording.value, version, logger);
   const open = async (): Promise<Service<EffectiveConfig>> => {
-    const metrics = createMetrics({ version });
-    const node = new MusterNode({
-      config,
-      logger,
-      metrics,
-      tracing,
-      record,
-      isSupervised: isSupervised(),
-      readOnlyDataDir,
-    });
+    let agent: Agent | undefined;
     leaveOnUncaughtException(logger, async () => {
-      await node.leave();
+      await agent?.node.leave();
       await record?.close();
     });
-    return openAgent(running, { node, logger, metrics, tracing, stopped });
+    const metrics = createMetrics({ version });
+    const options = { logger, metrics, tracing, record, isSupervised: isSupervised(), readOnlyDataDir };
+    agent = await openAgent(running, options, stopped);
+    return agent;
   };
   const explain = (error: unknown): string => {
     logger.debug({ code: 'AGENT_FAILED', err: error }, 'the agent failed');
@@ -118,27 +114,36 @@ export async function runAgent(flags: FlagValues, tracing?: Tracing, stopped?: (
   return runService({ command: 'muster agent', config: running, logger, open, explain });
 }
 
-interface AgentParts {
-  /** The node must not have started. */
+/** An agent: a node with its checks, its memberlist, its history and its HTTP server. */
+interface Agent extends Service<EffectiveConfig> {
   readonly node: MusterNode;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly tracing?: Tracing | undefined;
-  readonly stopped?: (() => Promise<void>) | undefined;
 }
 
-/** Builds the agent around a node. It installs no process-wide handlers, so several agents can run in one process. */
+/** Builds an agent. It installs no process-wide handlers, so several agents can run in one process. */
 export async function openAgent(
   running: RunningConfig<EffectiveConfig>,
-  { node, logger, metrics, tracing, stopped }: AgentParts,
-): Promise<Service<EffectiveConfig>> {
+  options: Omit<NodeOptions, 'config' | 'accountOf' | 'foundOverrides' | 'foundOwnRecord'>,
+  stopped?: () => Promise<void>,
+): Promise<Agent> {
+  const { logger, metrics, tracing } = options;
   const config = running.current;
+  const node: MusterNode = new MusterNode({
+    ...options,
+    config,
+    accountOf: (id) => list.accountOf(id),
+    foundOverrides: (text) => {
+      if (overrides.restore(text)) configureCluster();
+    },
+    foundOwnRecord: (record) => {
+      if (overrides.follow(record)) configureCluster();
+    },
+  });
+  const { driver, siblings, storage, tls, certificateKeeper } = node;
   const current = (): EffectiveConfig => running.current;
-  const signIn = openAgentSignIn({ node, config, current, metrics, logger });
+  const signIn = openAgentSignIn(node, { config, current, metrics, logger });
   const overrides = new AgentOverrides(running, logger, metrics);
   const overridden = { ...config, cluster: overrides.cluster };
   const onChecked = (): void => list.update();
-  const { driver, siblings } = node;
   const service = new ServiceMonitor({ driver, siblings, now, config: overridden, logger, metrics, onChecked });
   let { cluster } = overrides;
   const configureCluster = (): void => {
@@ -147,17 +152,11 @@ export async function openAgent(
     // may carry an outdated maintenance setting.
     service.configure(cluster, overrides.state);
     node.configureMetadata(cluster);
-    node.keepOverrides(overrides.validText);
+    storage.keepOverrides(overrides.validText);
     list.defaultOrder = cluster.prefer ?? [];
   };
   node.configureMetadata(overrides.cluster);
-  node.keepOverrides(overrides.validText);
-  node.onKeptOverrides((text) => {
-    if (overrides.restore(text)) configureCluster();
-  });
-  node.onOwnRecord((record) => {
-    if (overrides.follow(record)) configureCluster();
-  });
+  storage.keepOverrides(overrides.validText);
   const reloadWarnings = (): readonly string[] =>
     running.problems.slice(0, 1).map((problem) => `The changed configuration is not in use: ${formatProblem(problem)}`);
   const warningsByCode = (): WarningsByCode => ({
@@ -173,18 +172,19 @@ export async function openAgent(
     ...http.warnings(),
     ...(http.readers?.warnings ?? []),
   ];
-  const history = new OutageHistory(toGossipConfig(config).gossipInterval, node);
+  const history = new OutageHistory(toGossipConfig(config).gossipInterval, storage.members);
   const awaitsHistory = (): boolean => keepers.some((keeper) => keeper.isAwaited);
   const list = judgedListOf(node, config, service, { warnings, warningsByCode }, history, awaitsHistory);
   list.defaultOrder = cluster.prefer ?? [];
-  const keepers: readonly HistoryKeeper[] = historyStores(config, () => node.observations.keepsState === true).map(
+  const keepsState = (): boolean => driver.metadata.observations.keepsState === true;
+  const keepers: readonly HistoryKeeper[] = historyStores(config, keepsState).map(
     (store) =>
       new HistoryKeeper({
         history,
         memory: list.memory,
         store,
         mesh: config.mesh,
-        trust: () => node.trust,
+        trust: () => storage.trust,
         logger,
         mayWrite: () => service.copyProblem === undefined,
       }),
@@ -201,13 +201,14 @@ export async function openAgent(
     now,
     version,
     tracing: tracing?.http,
-    supervision: supervisionOf(node, port, metrics),
+    supervision: supervisionOf(certificateKeeper, port, metrics),
   });
   const authority = await openAuthority(config.cluster.apiCaFile, logger, metrics);
   const apiServer = monitorApiServer(driver, current, authority, logger);
   const refusedFiles = (): readonly string[] => [...http.warnings(), ...(authority?.warnings ?? [])];
-  const stopRestartChecks = publishRestartProblem({ node, running, refusedFiles });
+  const stopRestartChecks = publishRestartProblem({ driver, tls, running, refusedFiles });
   return {
+    node,
     start: async (signal) => {
       try {
         // Start the service monitor first, so that the node's first record includes the service and a restart of the
@@ -251,7 +252,7 @@ export async function openAgent(
       signIn.reload();
       void http.reload();
     },
-    failure: node.failure,
+    failure: certificateKeeper?.failure,
     stopping: isReplica(config) ? 'stopping this pod' : 'leaving the mesh and stopping',
     stop: async () => {
       stopRestartChecks();
@@ -286,7 +287,7 @@ function reconfigure(
   { gossip, policy }: EffectiveConfig,
   { previous, changed }: Reloaded<EffectiveConfig>,
 ): void {
-  node.configureTls(gossip.tls);
+  node.tls?.configure(gossip.tls);
   const known = new Set(previous.gossip.bootstrapPeers.map(({ target }) => target));
   const added = gossip.bootstrapPeers.filter(({ target }) => !known.has(target));
   if (added.length > 0) node.join(added);
@@ -294,7 +295,7 @@ function reconfigure(
 }
 
 function logGaps({ current: config, input }: RunningConfig<EffectiveConfig>, node: MusterNode, logger: Logger): void {
-  if (node.metadata.apiEndpoint === '' && !config.outbound) {
+  if (node.driver.metadata.current.apiEndpoint === '' && !config.outbound) {
     const level = (config.authServer ?? config.cluster.authUrl) === undefined ? 'info' : 'warn';
     logger[level](
       { code: 'NO_API_ENDPOINT' },

@@ -1,9 +1,8 @@
-import type { NodeId, UnixMillis } from '../base/brands.ts';
+import type { NodeId, Now, UnixMillis } from '../base/brands.ts';
 import type { GossipConfig } from '../gossip/contract/config.ts';
 import type { GossipEvent } from '../gossip/contract/event.ts';
 import type { MemberView } from '../gossip/contract/view.ts';
 import type { GossipCore } from '../gossip/core.ts';
-import type { Clock } from '../driver/clock.ts';
 
 /**
  * The direction from this node to a member counts as broken when all calls have failed for this many gossip cycles, and
@@ -33,7 +32,7 @@ interface Streak {
 
 interface OneWayLinksOptions {
   readonly config: Pick<GossipConfig, 'gossipInterval' | 'gossipFactor'>;
-  readonly clock: Clock;
+  readonly clock: () => Now;
   readonly changed: (id: NodeId) => void;
 }
 

@@ -1,5 +1,5 @@
 import { countAgents } from '../../base/count-agents.ts';
-import type { ClockDifference, MemberView, NodeStatus, WrongPeer } from '../../gossip/contract/view.ts';
+import type { MemberView } from '../../gossip/contract/view.ts';
 import type { GossipCore } from '../../gossip/core.ts';
 import type { MemberFigures } from '../../metrics/member-gauges.ts';
 import type { NodeFigures } from '../../metrics/metrics.ts';
@@ -44,34 +44,4 @@ export function figuresOf(
 function withPublicLabels(member: MemberFigures, keys: readonly string[]): MemberFigures {
   const labels = Object.entries(member.labels ?? {}).filter(([key]) => keys.includes(key));
   return { ...member, labels: Object.fromEntries(labels) };
-}
-
-/**
- * Returns a sentence for each problem in the status of a node, and for a recent refusal of its certificate.
- *
- * @param refusal why a peer has just refused the certificate of this node
- */
-export function warningsOf(status: NodeStatus, refusal: string | undefined): readonly string[] {
-  const { clockDifference, wrongPeers, disputedSettings = [] } = status;
-  return [
-    ...(clockDifference === undefined ? [] : [clockWarning(clockDifference)]),
-    ...(refusal === undefined ? [] : [`${refusal[0]?.toUpperCase()}${refusal.slice(1)}.`]),
-    ...(disputedSettings.length === 0 ? [] : [replicasWarning(disputedSettings)]),
-    ...wrongPeers.map(wrongPeerWarning),
-  ];
-}
-
-function clockWarning({ peer, isAhead }: ClockDifference): string {
-  const difference = isAhead
-    ? `ahead of that of "${peer}", which refuses updates from this agent`
-    : `behind that of "${peer}", so this agent refuses its updates`;
-  return `The clock of this host is far ${difference}: synchronize both with NTP.`;
-}
-
-function replicasWarning(settings: readonly string[]): string {
-  return `The pods of this member differ in ${settings.join(', ')}, and other clusters see the values of only one: unless a rollout is under way, give all the same configuration and version.`;
-}
-
-function wrongPeerWarning({ id, address, answeredBy }: WrongPeer): string {
-  return `${address} responds as "${answeredBy}", not as "${id}": check which configuration file this host has, and the route of a load balancer in front of it.`;
 }

@@ -1,10 +1,12 @@
 import { toApiMessage } from '../../base/metadata.ts';
-import type { MusterNode } from '../muster-node.ts';
+import type { CoreDriver } from '../../driver/core-driver.ts';
 import { everySecond } from '../../platform/net/every-second.ts';
 import type { RunningConfig } from '../../platform/process/reload.ts';
+import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
 
 interface RestartCheckOptions {
-  readonly node: Pick<MusterNode, 'certificateFileProblem' | 'observe'>;
+  readonly driver: Pick<CoreDriver, 'observe'>;
+  readonly tls: Pick<MeshTls, 'fileProblem'> | undefined;
   readonly running: Pick<RunningConfig<object>, 'problems' | 'needRestart'>;
   /** The other files that were changed and refused, each in a sentence that anybody may read. */
   readonly refusedFiles: () => readonly string[];
@@ -17,14 +19,14 @@ interface RestartCheckOptions {
  * @returns a function that stops the checks
  */
 export function publishRestartProblem(options: RestartCheckOptions): () => void {
-  return everySecond(() => options.node.observe({ restartProblem: restartProblemOf(options) }));
+  return everySecond(() => options.driver.observe({ restartProblem: restartProblemOf(options) }));
 }
 
 /**
  * Returns why a restart would fail, if it would. The text quotes no file, because all members can read it. Pods of
  * different releases compare these texts, so see `saysTheSame` before you reword one.
  */
-function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions): string | undefined {
+function restartProblemOf({ tls, running, refusedFiles }: RestartCheckOptions): string | undefined {
   const { problems, needRestart } = running;
   if (problems.length > 0) return 'its changed configuration is invalid: see RELOAD_REFUSED in its log';
   if (needRestart.includes('nodeId') || needRestart.includes('mesh')) {
@@ -33,10 +35,10 @@ function restartProblemOf({ node, running, refusedFiles }: RestartCheckOptions):
   if (needRestart.includes('gossip.tls.cert')) {
     return 'its configuration has gained or lost the certificate for gossip, so its present peers would refuse it';
   }
-  if (node.certificateFileProblem === 'older') {
+  if (tls?.fileProblem === 'older') {
     return 'its certificate file is older than the certificate in use, so peers would refuse it: install the file of its latest invitation, and do not restart it before that';
   }
-  if (node.certificateFileProblem === 'unusable') {
+  if (tls?.fileProblem === 'unusable') {
     return 'its changed certificate for gossip cannot be used: see GOSSIP_CERTIFICATE_UNUSABLE in its log';
   }
   const [refused] = refusedFiles();

@@ -3,21 +3,21 @@ import type { NodeId } from '../../base/brands.ts';
 import { Listeners } from '../../base/listeners.ts';
 import { type NodeMetadata, withMaintenance } from '../../base/metadata.ts';
 import { removalCause } from '../../directives/revocation.ts';
+import type { Clock } from '../../driver/clock.ts';
+import type { CoreDriver } from '../../driver/core-driver.ts';
 import type { GossipEvent } from '../../gossip/contract/event.ts';
 import { type Account, Journal, type OutageEntry } from '../../memberlist/events/journal.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { Directives } from '../../store/directive-set.ts';
-import { validMetadataOf } from '../../wire/metadata.ts';
 import type { AbsentPeers } from '../../transport/absent-peers.ts';
 import type { BootstrapAddresses } from '../../transport/bootstrap-addresses.ts';
-import type { Clock } from '../../driver/clock.ts';
-import type { CoreDriver } from '../../driver/core-driver.ts';
-import { recordGossipEvent } from './count-events.ts';
-import { DirectiveNews } from './directive-news.ts';
-import { createEventLog, createOutageLog } from './log-events.ts';
 import type { Peers } from '../../transport/peers.ts';
 import type { Signing } from '../../transport/signing/signing.ts';
 import type { Sender, Turns } from '../../transport/turns.ts';
+import { validMetadataOf } from '../../wire/metadata.ts';
+import { recordGossipEvent } from './count-events.ts';
+import { DirectiveNews } from './directive-news.ts';
+import { createEventLog, createOutageLog } from './log-events.ts';
 
 export interface NodeEventsOptions {
   readonly id: NodeId;
@@ -35,16 +35,20 @@ export interface NodeEventsOptions {
   readonly peers: Peers;
   /** The signer and verifier of records. It is absent in a plaintext mesh. */
   readonly signing?: Signing | undefined;
+  /** Returns what the memberlist says of a member, as of the last step of the core. */
+  readonly accountOf?: ((id: NodeId) => Account) | undefined;
 }
 
 /** Passes the events of the core to the metrics, the log, the journal and the listeners. */
 export class NodeEvents {
   readonly #memberListeners = new Listeners<NodeId>();
-  /** Registers a listener for changes of members. Listeners are called at once, whereas log lines may be deferred. */
+  /**
+   * Registers a listener for each change of a member's record or displayed state, and for its removal. It runs within
+   * the step of the core, perhaps several times for the same state, so slow work belongs in {@link inTurn}.
+   */
   readonly onMemberChanged = this.#memberListeners.add;
   readonly journal: Journal;
-  /** Returns what the memberlist says of a member, as of the last step of the core. */
-  accountOf: (id: NodeId) => Account = () => ({});
+  readonly #accountOf: (id: NodeId) => Account;
   /**
    * The reports of the current step, from its first change of a member on. They wait for {@link endStep}, because the
    * memberlist judges that change only after the step.
@@ -59,6 +63,7 @@ export class NodeEvents {
   constructor(options: NodeEventsOptions) {
     const { id, logger, clock, driver, bootstrap, peers } = options;
     this.#options = options;
+    this.#accountOf = options.accountOf ?? (() => ({}));
     const lastErrorOf = (member: NodeId) => peers.lastErrorOf(driver.core?.member(member, clock().wall));
     this.#news = new DirectiveNews(clock().wall);
     this.journal = new Journal(id, lastErrorOf, (member, change) => this.#news.signedChanges.admit(member, change));
@@ -99,7 +104,7 @@ export class NodeEvents {
   takeDirectives(directives: Directives): void {
     for (const id of this.#news.take(directives)) {
       this.#held.push(() => {
-        const account = this.accountOf(id);
+        const account = this.#accountOf(id);
         this.inTurn(() => this.#reportMaintenance(id, account));
       });
     }
@@ -125,7 +130,7 @@ export class NodeEvents {
   }
 
   #accountOfChange({ id, to, version }: Extract<GossipEvent, { kind: 'memberChanged' }>): Account {
-    if (to !== undefined) return this.accountOf(id);
+    if (to !== undefined) return this.#accountOf(id);
     const directives = this.#options.driver.core?.directives;
     const cause = directives && removalCause(directives, id, version);
     return cause === undefined ? {} : { cause };

@@ -1,10 +1,10 @@
 import type { NodeId } from '../../base/brands.ts';
 import { hasServiceDoubt, type NodeMetadata } from '../../base/metadata.ts';
+import type { PodFindings } from '../../checks/pod/contract.ts';
+import type { ServiceMonitor } from '../../checks/probes/service/monitor.ts';
 import { MAINTENANCE, maintenanceOf, maintenancesOf } from '../../directives/maintenance.ts';
+import { systemClock } from '../../driver/clock.ts';
 import type { MemberView } from '../../gossip/contract/view.ts';
-import type { ControlPort } from '../../http/api/control/control-port.ts';
-import type { DirectivesPort } from '../../http/middleware/directive-routes.ts';
-import { HttpError } from '../../http/middleware/errors.ts';
 import type { UrlRequester } from '../../memberlist/judged-list.ts';
 import { JudgedMemberlist } from '../../memberlist/judged-list.ts';
 import { maintenanceStart } from '../../memberlist/outages/maintenance-start.ts';
@@ -12,14 +12,11 @@ import { OutageRecorder } from '../../memberlist/outages/outage-recorder.ts';
 import { OutageHistory } from '../../memberlist/outages/outages.ts';
 import type { MemberSource } from '../../memberlist/port/port.ts';
 import type { LocalFindings, SourceMember } from '../../memberlist/verdict/source-member.ts';
-import { systemClock } from '../../driver/clock.ts';
-import type { MusterNode } from '../muster-node.ts';
-import { type EffectiveConfig, isReplica, toGossipConfig } from '../../platform/config/effective.ts';
+import { type EffectiveConfig, toGossipConfig } from '../../platform/config/effective.ts';
 import { probeUrl } from '../../platform/net/url-probe.ts';
 import { metadataOf } from '../../wire/metadata.ts';
 import { isReadyQuestioned } from '../../wire/replica-notes.ts';
-import type { PodFindings } from '../../checks/pod/contract.ts';
-import type { ServiceMonitor } from '../../checks/probes/service/monitor.ts';
+import type { MusterNode } from '../muster-node.ts';
 
 /**
  * The substitute for metadata that do not decode. That cannot happen, because metadata are checked before a record is
@@ -41,13 +38,14 @@ export function judgedListOf(
   history = new OutageHistory(toGossipConfig(config).gossipInterval),
   awaitsMemory = (): boolean => false,
 ): JudgedMemberlist {
+  const { driver, directives, events, tls, certificateKeeper } = node;
   // A server stays `READY` for some seconds after its check has begun to fail.
   const passesServiceCheck = (): boolean =>
-    node.observations.service?.status === 'READY' &&
-    !hasServiceDoubt(node.observations) &&
+    driver.metadata.observations.service?.status === 'READY' &&
+    !hasServiceDoubt(driver.metadata.observations) &&
     service.pod?.findings?.lastCheckFailure === undefined;
   let maintenances: ReadonlyMap<NodeId, string> = new Map();
-  node.onDirectives((directives) => (maintenances = maintenancesOf(directives)));
+  directives.onChange((held) => (maintenances = maintenancesOf(held)));
   const source: MemberSource = {
     nodeId: config.nodeId,
     mesh: config.mesh,
@@ -62,19 +60,19 @@ export function judgedListOf(
     maintenances: () => maintenances,
     maintenanceStart: (id) => {
       const timeline = history.read().members.get(id);
-      const directive = node.directives.get(MAINTENANCE, id);
+      const directive = directives.current.get(MAINTENANCE, id);
       const signedAt = maintenanceOf(directive) === undefined ? undefined : directive?.version;
       return timeline && maintenanceStart(timeline, signedAt);
     },
-    directivesChecksum: () => (config.policy.keys.length === 0 ? undefined : node.directives.checksum),
-    revision: () => node.revision(),
+    directivesChecksum: () => (config.policy.keys.length === 0 ? undefined : directives.current.checksum),
+    revision: () => driver.core?.revision ?? 0,
     status: () => (service.isFirstCheckOpen ? { ...node.status(), incomplete: true } : node.status()),
-    lastContact: () => node.lastContact,
-    history: () => node.history(),
+    lastContact: () => driver.core?.lastContact,
+    history: () => events.journal.entries(),
     listening: () => node.listening,
     ...warnings,
-    isRevoked: () => node.isRevoked,
-    expiry: () => node.expiry,
+    isRevoked: () => tls?.isRevoked === true,
+    expiry: () => certificateKeeper?.expiry,
     passesServiceCheck,
     publicCheck: () => service.publicResult,
     checksLastKnown: config.cluster.checkLastKnown,
@@ -86,68 +84,36 @@ export function judgedListOf(
   };
   const list = new JudgedMemberlist(source, {
     clock: systemClock,
-    outages: new OutageRecorder(history, (entry) => node.reportOutage(entry)),
+    outages: new OutageRecorder(history, (entry) => events.takeOutage(entry)),
     requester: config.cluster.checkLastKnown ? requester : undefined,
     awaitsMemory,
     tellSiblings: (id) => service.pod?.tellSiblings(id),
-    publishHint: (urlHint) => node.observe({ urlHint }),
+    publishHint: (urlHint) => driver.observe({ urlHint }),
     reliesOnCalls: () => service.pod?.reliesOnCalls === true,
-    inTurn: (notify) => node.inTurn(notify),
+    inTurn: (notify) => events.inTurn(notify),
   });
-  node.onMemberChanged((id) => list.memberChanged(id));
-  node.onStep(() => list.update());
-  node.takeAccountsFrom((id) => list.accountOf(id));
+  events.onMemberChanged((id) => list.memberChanged(id));
+  driver.onStep(() => list.update());
   return list;
 }
 
 function findingsOf(node: MusterNode, findings: PodFindings | undefined): ReadonlyMap<NodeId, LocalFindings> {
   const found = new Map<NodeId, LocalFindings>();
-  for (const [id, refusedCertificate] of node.refusedCertificates()) found.set(id, { refusedCertificate });
+  const refused = node.tls?.refused.all((id) => node.member(id), node.clock().wall) ?? [];
+  for (const [id, refusedCertificate] of refused) found.set(id, { refusedCertificate });
   return findings === undefined ? found : found.set(node.id, { ...found.get(node.id), ...findings });
 }
 
-/** Adapts a node to the interface that the control API expects. */
-export function controlPort(node: MusterNode, config: EffectiveConfig): ControlPort {
-  return {
-    isReplica: isReplica(config),
-    isOutbound: config.outbound,
-    metadata: () => node.metadata,
-    setMetadata: (metadata) => node.setMetadata(metadata),
-    join: (targets) => node.join(targets),
-    leave: async () => node.leave(true),
-    forget: (id) => node.forget(id),
-    store: async () => {
-      await node.writeSnapshot();
-      return node.snapshotErrorCode;
-    },
-  };
-}
-
-/** Adapts a node to the routes on which administrators read and send directives. */
-export function directivesPort(node: MusterNode, current: () => EffectiveConfig): DirectivesPort {
-  const { nodeId, mesh } = current();
-  return {
-    cluster: nodeId,
-    trust: () => ({ mesh, keys: current().policy.keys }),
-    held: () => node.directives,
-    add: async (directives) => {
-      if (node.status().leaving) throw new HttpError('LEAVING', 'This agent is leaving its mesh, or has left it.');
-      return node.addDirectives(directives);
-    },
-    checksum: () => node.directives.checksum,
-    storageErrorCode: () => node.snapshotErrorCode,
-  };
-}
-
-function shown(node: MusterNode, member: MemberView): SourceMember {
+function shown({ id: self, driver, peers, signing, tls }: MusterNode, member: MemberView): SourceMember {
   const metadata = metadataOf(member.metadata);
-  const certificate = node.certificateOf(member.id);
+  const record = driver.core?.record(member.id);
+  const certificate = signing?.verifier.validityOf(member.id);
   return {
     decoded: metadata.ok ? metadata.value : NOTHING,
-    gossipedState: node.gossipedStateOf(member.id),
+    gossipedState: record?.state,
     isQuestioned: isReadyQuestioned(member.metadata),
-    lastError: node.lastErrorOf(member),
-    certificate: node.certificateDerOf(member.id),
+    lastError: peers.lastErrorOf(member),
+    certificate: member.id === self ? tls?.current.credentials.certificate.raw : record?.proof?.certificate,
     certificateIssuedAt: certificate?.from,
     certificateExpiresAt: certificate?.to,
     ...member,

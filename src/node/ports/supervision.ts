@@ -2,12 +2,16 @@ import type { Supervision } from '../../http/supervision.ts';
 import type { MembershipPort } from '../../memberlist/port/port.ts';
 import { readinessOf } from '../../memberlist/port/readiness.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
-import type { MusterNode } from '../muster-node.ts';
 import { isSupervised } from '../../platform/process/supervision.ts';
+import type { RenewedCertificateKeeper } from '../../state/renewed-certificate/keeper.ts';
 import type { AgentMessage, Binds, Reports, SupervisorMessage } from '../supervisor/messages.ts';
 
 /** The agent's side of the channel to its supervisor; undefined if it has none. */
-export function supervisionOf(node: MusterNode, port: MembershipPort, metrics: Metrics): Supervision | undefined {
+export function supervisionOf(
+  certificateKeeper: RenewedCertificateKeeper | undefined,
+  port: MembershipPort,
+  metrics: Metrics,
+): Supervision | undefined {
   if (!isSupervised()) return undefined;
   let isListening = false;
   let isLinked = false;
@@ -34,7 +38,7 @@ export function supervisionOf(node: MusterNode, port: MembershipPort, metrics: M
       send({ type: 'binds', binds });
     });
   return {
-    outage: () => node.expiry,
+    outage: () => certificateKeeper?.expiry,
     takeOver: async (binds, listen) => {
       const metricsAddress = await handover(binds).finally(() => process.channel?.unref());
       const httpAddress = await listen();

@@ -1,9 +1,11 @@
-import type { MusterNode } from '../muster-node.ts';
 import { ADDRESS_REPORT } from '../../platform/security/reports.ts';
+import type { RecordVerifier } from '../../transport/signing/record-verifier.ts';
+import type { MusterNode } from '../muster-node.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
 interface KnownAddressOptions extends ReportTrust {
-  readonly node: Pick<MusterNode, 'certificateOf' | 'join' | 'listening' | 'members'>;
+  readonly node: Pick<MusterNode, 'join' | 'listening' | 'members'>;
+  readonly verifier: Pick<RecordVerifier, 'validityOf'> | undefined;
 }
 
 /**
@@ -12,10 +14,10 @@ interface KnownAddressOptions extends ReportTrust {
  * memberlist.
  */
 export function joinKnownAddresses(options: KnownAddressOptions) {
-  const { node, config, now } = options;
+  const { node, verifier, config, now } = options;
   // If the agent's certificate has expired, accept reports signed with an expired certificate too. A cluster that has
   // missed a renewal has only expired certificates, and needs the addresses to ask for renewed ones.
-  const mayHaveExpired = (): boolean => now() > (node.certificateOf(config.nodeId)?.to ?? Number.POSITIVE_INFINITY);
+  const mayHaveExpired = (): boolean => now() > (verifier?.validityOf(config.nodeId)?.to ?? Number.POSITIVE_INFINITY);
   let hasJoined = false;
   const reports = new ReportLeases(ADDRESS_REPORT, { ...options, mayHaveExpired }, () => {
     const [report] = reports.current;

@@ -1,12 +1,14 @@
 import type { Logger } from 'pino';
 import { type PolicyState, shortKey } from '../../base/metadata.ts';
 import { logDirectives } from '../../directives/log-directives.ts';
+import type { CoreDriver } from '../../driver/core-driver.ts';
+import type { NodeDirectives } from '../../driver/directives.ts';
 import type { AuthServerPort } from '../../http/api/control/auth-server-routes.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
-import type { MusterNode } from '../muster-node.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { given } from '../../platform/config/read.ts';
 import { type AddressReport, POLICY_REPORT } from '../../platform/security/reports.ts';
+import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
 import { DirectiveFeed } from './directive-feed.ts';
 import { ReportLeases, type ReportTrust } from './report-leases.ts';
 
@@ -19,7 +21,9 @@ const PUBLISH_MS = 250;
 const SYNC_MS = 2_000;
 
 export interface AgentPolicyOptions extends ReportTrust {
-  readonly node: MusterNode;
+  readonly driver: CoreDriver;
+  readonly directives: NodeDirectives;
+  readonly tls?: MeshTls | undefined;
   readonly config: EffectiveConfig;
   /** Returns the configuration after the last reload. */
   readonly current: () => Pick<EffectiveConfig, 'cluster' | 'gossip' | 'policy'>;
@@ -39,21 +43,24 @@ export class AgentPolicy {
   #isStopped = false;
 
   constructor(options: AgentPolicyOptions) {
-    const { node, current } = options;
+    const { driver, directives, tls, current } = options;
     this.#options = options;
     this.reports = new ReportLeases(POLICY_REPORT, options, () => this.#publishSoon());
     this.#feed = new DirectiveFeed(this.#keys);
     this.port = {
       feed: this.#feed,
-      adoptRenewedCertificate: (offered) => node.adoptRenewedCertificate(offered),
+      adoptRenewedCertificate: (offered) => {
+        tls?.adoptRenewed([offered]);
+        return tls?.renewedCertificate;
+      },
       state: () => ({
-        labels: node.metadata.labels,
+        labels: driver.metadata.current.labels,
         configuredLabels: current().cluster.labels,
-        isRevoked: node.isRevokedByPeers,
+        isRevoked: tls?.revocationNotices.isRevoked === true,
         storedAddresses: options.known?.current.find(({ isStored }) => isStored)?.addresses,
       }),
     };
-    node.onDirectives(() => this.update());
+    directives.onChange(() => this.update());
     this.#publish();
   }
 
@@ -67,8 +74,8 @@ export class AgentPolicy {
    * configuration.
    */
   update(): void {
-    const { node, logger } = this.#options;
-    logDirectives(logger, 'agent', this.#feed.update(node.directives, this.#keys), node.directives.checksum);
+    const { directives, logger } = this.#options;
+    logDirectives(logger, 'agent', this.#feed.update(directives.current, this.#keys), directives.current.checksum);
     this.#publishSoon();
   }
 
@@ -88,21 +95,21 @@ export class AgentPolicy {
   }
 
   #publish(): void {
-    const { node, config, metrics } = this.#options;
+    const { driver, directives, config, metrics } = this.#options;
     this.#timer = undefined;
     const policy = this.#state();
-    node.observe({ ...(this.reports.hasReported ? config.possibleAuthServer : {}), policy });
+    driver.observe({ ...(this.reports.hasReported ? config.possibleAuthServer : {}), policy });
     const hasAuthServer =
       this.reports.hasReported || config.hasAuthServer === true || config.cluster.authUrl !== undefined;
     const isEnforced = policy?.enforced === policy?.held && policy?.problem === undefined;
-    metrics.directives.set(node.directives.size);
+    metrics.directives.set(directives.current.size);
     metrics.policyLagging.set(Number(hasAuthServer && !isEnforced));
   }
 
   #state(): PolicyState | undefined {
     const keys = this.#keys;
     if (keys.length === 0) return undefined;
-    const held = this.#options.node.directives.checksum;
+    const held = this.#options.directives.current.checksum;
     const reports = this.reports.current.filter(({ hasStopped }) => hasStopped !== true);
     // If any process of the auth server lags behind, publish its checksum, because users may reach any process.
     const enforced = (reports.find((report) => report.enforced !== held) ?? reports[0])?.enforced;

@@ -1,15 +1,15 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { GossipCore } from '../../gossip/core.ts';
+import type { Metrics } from '../../metrics/metrics.ts';
 import { toGossipConfig } from '../../platform/config/effective.ts';
+import { given } from '../../platform/config/read.ts';
 import { deleteLeftovers } from '../../platform/files/temporary.ts';
 import { readSecretEntry } from '../../platform/kubernetes/secret-entry.ts';
-import type { NodeOptions } from '../../node/options.ts';
-import type { OwnMetadata } from '../../driver/own-metadata.ts';
 import { EssentialChanges } from './essential-changes.ts';
 import { SnapshotKeeper } from './keeper.ts';
 import { type MeshTrust, meshTrustOf } from './mesh-trust.ts';
 import type { NextSnapshot } from './replace-snapshot.ts';
-import { type Restored, restore } from './restore.ts';
+import { type Restored, type RestoreOptions, restore } from './restore.ts';
 import { StateExchange, type StateParts } from './state-exchange.ts';
 import { StateKeeper } from './state-keeper.ts';
 import { HISTORY_KEY, MAX_BYTES_BESIDE_HISTORY } from './state-rules.ts';
@@ -20,9 +20,9 @@ const STATE_KEY = 'state';
 const HISTORY = { key: HISTORY_KEY, beyondBytes: MAX_BYTES_BESIDE_HISTORY };
 
 interface NodeStorageOptions
-  extends Pick<NodeOptions, 'config' | 'logger' | 'metrics' | 'readOnlyDataDir'>,
+  extends Pick<RestoreOptions, 'config' | 'logger' | 'readOnlyDataDir' | 'foundOverrides'>,
     StateParts {
-  readonly metadata: OwnMetadata;
+  readonly metrics: Metrics;
   /** Publishes whether the state Secret works. */
   readonly report: (keepsState: boolean) => void;
 }
@@ -36,6 +36,7 @@ export class NodeStorage {
   readonly #essentials = new EssentialChanges();
   #file: SnapshotKeeper | undefined;
   #unused: UnusedSnapshot | undefined;
+  #overrides: string | undefined;
   #hasSeenPeer = false;
 
   constructor(options: NodeStorageOptions) {
@@ -86,12 +87,12 @@ export class NodeStorage {
 
   /** Reads what the node knew before its restart. The certificates must have been loaded first. */
   async restore(): Promise<Restored> {
-    const { config, clock, signing } = this.#options;
+    const { config, clock, driver, signing } = this.#options;
     if (config.dataDir !== undefined) deleteLeftovers(config.dataDir);
     const stored = await this.#secret?.load();
     const shared = stored && (async () => this.#exchange.restore(stored));
     const parts = { verifier: signing?.verifier, members: this.members, trust: () => this.trust };
-    return restore({ ...this.#options, ...parts, now: clock().wall, shared });
+    return restore({ ...this.#options, ...parts, metadata: driver.metadata, now: clock().wall, shared });
   }
 
   /** Starts the core, and stores its changes from then on. */
@@ -100,7 +101,7 @@ export class NodeStorage {
     const toWrite: NextSnapshot = async (stored) => {
       unused?.requireOutOfTheWay();
       await directives.adopt(stored);
-      return snapshotOf(core);
+      return { ...snapshotOf(core), ...given({ overrides: this.#overrides }) };
     };
     this.#unused = unused;
     if (config.dataDir !== undefined) this.#file = new SnapshotKeeper(config.dataDir, toWrite, logger, metrics);
@@ -118,6 +119,13 @@ export class NodeStorage {
     if (this.#hasSeenPeer || id === this.#options.config.nodeId) return;
     this.#hasSeenPeer = true;
     this.#secret?.syncNow();
+  }
+
+  /** Saves the text of the last valid overrides file in the snapshot, or removes it from there. */
+  keepOverrides(text: string | undefined): void {
+    if (text === this.#overrides) return;
+    this.#overrides = text;
+    this.memberChanged(this.#options.config.nodeId);
   }
 
   /**

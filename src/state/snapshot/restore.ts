@@ -1,11 +1,11 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
+import type { NodeDirectives } from '../../driver/directives.ts';
+import type { KeptMetadata, OwnMetadata } from '../../driver/own-metadata.ts';
 import type { GossipCore } from '../../gossip/core.ts';
 import { rejoinAddresses } from '../../gossip/joining/reconnect.ts';
 import type { CoreSetup } from '../../gossip/parts.ts';
 import { type EffectiveConfig, isReplica } from '../../platform/config/effective.ts';
-import type { NodeDirectives } from '../../driver/directives.ts';
-import type { KeptMetadata, OwnMetadata } from '../../driver/own-metadata.ts';
 import type { RecordVerifier } from '../../transport/signing/record-verifier.ts';
 import type { MeshTrust } from './mesh-trust.ts';
 import { readSnapshot, type Snapshot, type SnapshotReading } from './snapshot.ts';
@@ -19,6 +19,8 @@ export interface RestoreOptions {
   readonly logger: Logger;
   /** The node's own metadata, into which the saved values are restored. */
   readonly metadata: OwnMetadata;
+  /** Called with the text of the saved overrides file. */
+  readonly foundOverrides?: ((text: string) => void) | undefined;
   /** The node's directives, into which the saved directives are restored. */
   readonly directives: Pick<NodeDirectives, 'restore' | 'current'>;
   readonly verifier: RecordVerifier | undefined;
@@ -42,6 +44,9 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
   const { config, metadata, directives, verifier, members, trust } = options;
   const reading = await read(options);
   const snapshot = reading.kind === 'found' ? reading.snapshot : undefined;
+  // The saved overrides may configure the labels again. That comes first, or the labels that were changed over HTTP
+  // would be dropped as outdated.
+  if (snapshot?.overrides !== undefined) options.foundOverrides?.(snapshot.overrides);
   restoreMetadata(options, snapshot ?? {});
   const { version, records: kept = [], peers } = snapshot ?? {};
   // Restore the state Secret first, because verifying the records needs the revocations of both the Secret and the

@@ -6,6 +6,7 @@ import { parseJson } from '../../base/json.ts';
 import { API_SERVER_STATUSES, isApiMessage, isKubernetesVersion, isUnixMillis } from '../../base/metadata.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import { DIRECTIVE_JSON } from '../../directives/json.ts';
+import type { KeptMetadata } from '../../driver/own-metadata.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../gossip/contract/config.ts';
 import type { LocalDeaths } from '../../gossip/members/member-table.ts';
 import { given } from '../../platform/config/read.ts';
@@ -22,7 +23,6 @@ import { encodeDeltaResponse } from '../../wire/encode.ts';
 import { DEFAULT_WIRE_LIMITS, type WireLimits } from '../../wire/limits.ts';
 import { decodeMetadata, encodeMetadata } from '../../wire/metadata.ts';
 import { toJson } from '../../wire/recording.ts';
-import type { KeptMetadata } from '../../driver/own-metadata.ts';
 import { EARLIER_MESH, isFromEarlierMesh, MESH_TRUST, type MeshTrust } from './mesh-trust.ts';
 
 export const SNAPSHOT_FILE = 'snapshot.json';
@@ -51,6 +51,8 @@ const UNLIMITED: WireLimits = {
  * changed over HTTP, and what it has found of the API server and the auth server.
  */
 export interface Snapshot extends KeptMetadata {
+  /** The text of the last valid overrides file, for a start with an invalid one. */
+  readonly overrides?: string;
   readonly mesh: string;
   readonly trust?: MeshTrust;
   readonly nodeId: NodeId;

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../base/brands.ts';
 import { isRevoked } from '../../directives/revocation.ts';
-import type { GossipConfig } from '../../gossip/contract/config.ts';
-import { isOutdated } from '../../gossip/members/liveness.ts';
-import type { MemberRecord } from '../../store/record.ts';
 import type { Clock } from '../../driver/clock.ts';
 import type { CoreDriver } from '../../driver/core-driver.ts';
 import type { NodeDirectives } from '../../driver/directives.ts';
+import type { GossipConfig } from '../../gossip/contract/config.ts';
+import { isOutdated } from '../../gossip/members/liveness.ts';
+import type { MemberRecord } from '../../store/record.ts';
 import type { Signing } from '../../transport/signing/signing.ts';
 import { ConfirmedClock } from './confirmed-clock.ts';
 import { MAX_RECORDS } from './snapshot.ts';
@@ -38,6 +38,11 @@ export class StoredMembers {
     return this.#held.records;
   }
 
+  /** Whether a peer has confirmed the wall clock. Until then, nothing that is stored may expire by that clock. */
+  get isClockConfirmed(): boolean {
+    return this.clock.isConfirmed;
+  }
+
   /** Takes verified members from storage, and returns those that the core may be given now. */
   hold(...sources: readonly KnownMembers[]): KnownMembers {
     if (!this.clock.isConfirmed) this.#held = mergeMembers(this.#held, ...sources);
@@ -55,7 +60,7 @@ export class StoredMembers {
   }
 
   /** Whether a member is held, and was not removed on purpose. */
-  keeps(id: string): boolean {
+  keepsStored(id: string): boolean {
     return this.records.some((record) => record.id === id && !this.#wasRemoved(record));
   }
 

@@ -1,7 +1,8 @@
 import type { NodeId } from '../../base/brands.ts';
+import type { Input } from '../../gossip/contract/input.ts';
+import type { GossipCore } from '../../gossip/core.ts';
 import type { Delta } from '../../store/delta.ts';
 import type { MemberRecord } from '../../store/record.ts';
-import type { CoreDriver } from '../../driver/core-driver.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import { ProbeProofs } from './probe-proofs.ts';
 import { signRecord } from './record-signature.ts';
@@ -14,12 +15,18 @@ export interface Signing {
   readonly proofs: ProbeProofs;
 }
 
+/** Runs the core, whose records are the known ones, and takes the verified inputs. */
+interface Driver {
+  readonly core: Pick<GossipCore, 'record' | 'otherRecords'> | undefined;
+  take(input: Input): void;
+}
+
 interface Refusals {
   readonly records: (dropped: readonly UnprovenRecord[], remote: string) => void;
   readonly message: (reason: 'unproven_probe', remote: string, detail: string) => void;
 }
 
-export function createSigning(tls: MeshTls, mesh: string, driver: CoreDriver, report: Refusals): Signing {
+export function createSigning(tls: MeshTls, mesh: string, driver: Driver, report: Refusals): Signing {
   const own = { tls, mesh, self: tls.id };
   const verifier = new RecordVerifier({
     ...own,

@@ -1,10 +1,10 @@
 import { onTestFinished } from 'vitest';
-import { createMetrics, type Metrics } from '../../../src/metrics/metrics.ts';
 import type { Clock } from '../../../src/driver/clock.ts';
+import { createMetrics, type Metrics } from '../../../src/metrics/metrics.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
-import type { LogLine } from '../node/agent-process.ts';
 import { eventually } from '../general/eventually.ts';
 import { HANG_MS } from '../general/patience.ts';
+import type { LogLine } from '../node/agent-process.ts';
 import { localNode } from '../node/local-node.ts';
 import { type Issued, makeNodeCertificate } from '../platform/certificates.ts';
 import { MESH, type PolicyAuthor } from './policy-author.ts';
@@ -53,7 +53,7 @@ export async function startNode(id: string, options: TestNodeOptions): Promise<T
 }
 
 export function namesAt({ node }: TestNode): readonly string[] {
-  return [...node.directives.values()].map(({ name }) => name).toSorted();
+  return [...node.directives.current.values()].map(({ name }) => name).toSorted();
 }
 
 /** Waits until each node holds exactly the directives with these names. */

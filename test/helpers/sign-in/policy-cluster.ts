@@ -1,10 +1,11 @@
 import { onTestFinished } from 'vitest';
-import { controlPort, directivesPort, judgedListOf } from '../../../src/node/ports/memberlist.ts';
-import { AgentPolicy } from '../../../src/node/sign-in/policy.ts';
+import { systemClock } from '../../../src/driver/clock.ts';
 import { HttpServer } from '../../../src/http/server.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
-import { systemClock } from '../../../src/driver/clock.ts';
 import { MusterNode } from '../../../src/node/muster-node.ts';
+import { controlPort, directivesPort } from '../../../src/node/ports/control.ts';
+import { judgedListOf } from '../../../src/node/ports/memberlist.ts';
+import { AgentPolicy } from '../../../src/node/sign-in/policy.ts';
 import { loadAuthConfig } from '../../../src/platform/config/auth.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
@@ -38,9 +39,18 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
   const config = configOf({ flags: { nodeId: CLUSTER, mesh: MESH, policyKey: keys, ...places, ...flags } });
   const { codes, logger } = logging();
   const metrics = createMetrics({ version: 'test', process: false });
-  const node = new MusterNode({ config, logger, metrics });
+  const node: MusterNode = new MusterNode({ config, logger, metrics, accountOf: (id) => list.accountOf(id) });
+  const { driver, directives, tls } = node;
   const shared = { metrics, logger, now: () => systemClock().wall };
-  const policy = new AgentPolicy({ ...shared, node, config, current: () => config, meshCa: () => undefined });
+  const policy = new AgentPolicy({
+    ...shared,
+    driver,
+    directives,
+    tls,
+    config,
+    current: () => config,
+    meshCa: () => undefined,
+  });
   const service = {
     isFirstCheckOpen: false,
     get findings() {

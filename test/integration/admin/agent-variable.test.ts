@@ -37,7 +37,7 @@ it.each(['renew --yes --timeout 1ms', 'revoke shop --yes --timeout 1ms', 'policy
 
 it('a mesh whose sign-in servers are down only gets the suggestion of that agent', async () => {
   const { node, address, url } = await startAgent(keys);
-  node.observe({ hasAuthServer: true });
+  node.driver.observe({ hasAuthServer: true });
   const { code, stderr } = await muster('renew --yes', address);
   expect(code).toBe(1);
   expect(stderr).toMatch(new RegExp(`no usable sign-in server at shop.*--http ${url}\n$`, 's'));

@@ -29,7 +29,7 @@ it.each([
   'policy apply to an agent that publishes %j warns that nothing uses the policy: %s',
   async (published, warns) => {
     const { node, url } = await startAgent([publicKey]);
-    node.observe(published);
+    node.driver.observe(published);
     const text = 'rules: []';
     const policy = parsePolicy(text);
     if (!policy.ok) throw new Error('the policy is invalid');

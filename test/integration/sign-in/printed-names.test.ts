@@ -32,7 +32,7 @@ async function start() {
     await writeFile(join(folder, 'policy.yaml'), JSON.stringify(policy));
     expect(await muster('policy', 'apply', join(folder, 'policy.yaml'))).toMatchObject({ code: 0 });
   };
-  const index = (): BlockIndex => new BlockIndex(agent.node.directives);
+  const index = (): BlockIndex => new BlockIndex(agent.node.directives.current);
   const blocked = (): readonly string[] =>
     Object.entries(USERS).flatMap(([name, user]) => (index().isBlocked(user) ? [name] : []));
   /** Stores a block without subjects under the name as it was typed, as 0.13.0 does. */

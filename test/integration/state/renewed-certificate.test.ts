@@ -10,18 +10,18 @@ import { nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../src/base/node-identity.ts';
 import { RENEWED_CERTIFICATES, renewedCertificatesContent } from '../../../src/directives/renewed-certificate.ts';
 import { REVOCATION, revocationContent } from '../../../src/directives/revocation.ts';
-import { createMetrics } from '../../../src/metrics/metrics.ts';
-import { EXCHANGE_PROTOCOL } from '../../../src/transport/alpn/certificate-exchange.ts';
 import { systemClock } from '../../../src/driver/clock.ts';
+import { createMetrics } from '../../../src/metrics/metrics.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
-import { PeerSocket } from '../../../src/transport/socket/peer-socket.ts';
-import { refusalIn } from '../../../src/transport/socket/turn-away.ts';
-import { MeshTls } from '../../../src/transport/tls/mesh-tls.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { peerCertificateOf } from '../../../src/platform/net/peer-certificate.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
 import { readStoredValue } from '../../../src/sign-in/auth/policy/stored-values.ts';
 import { signTicket } from '../../../src/sign-in/gateway/tunnel/ticket.ts';
+import { EXCHANGE_PROTOCOL } from '../../../src/transport/alpn/certificate-exchange.ts';
+import { PeerSocket } from '../../../src/transport/socket/peer-socket.ts';
+import { refusalIn } from '../../../src/transport/socket/turn-away.ts';
+import { MeshTls } from '../../../src/transport/tls/mesh-tls.ts';
 import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { DAY_MS, endOf, renewal, TestAuthority } from '../../helpers/directives/renewed-certificates.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
@@ -79,7 +79,7 @@ async function presents(address: string, { fingerprint256 }: X509Certificate): P
 async function shows(observer: MusterNode, { id }: MusterNode, certificate: X509Certificate): Promise<void> {
   await eventually({
     what: `${observer.id} shows ${id} as HEALTHY with the certificate`,
-    read: () => [observer.member(id)?.state, observer.certificateOf(id)?.to],
+    read: () => [observer.member(id)?.state, observer.signing?.verifier.validityOf(id)?.to],
     until: ([state, end]) => state === 'HEALTHY' && end === endOf(certificate),
   });
 }
@@ -329,5 +329,5 @@ test('an auth server keeps both renewed certificates in its cluster, for new pod
   const second = await startPod([new PolicyAuthor().publicKey]);
   await presents(second.server.url, renewed.authServer);
   await presents(second.agent.node.address, renewed.agent);
-  expect(second.agent.node.directives.size).toBe(0);
+  expect(second.agent.node.directives.current.size).toBe(0);
 });

@@ -131,7 +131,7 @@ describe('two nodes with one data folder', () => {
     const dataDir = await newFolder();
     const { node } = await startNode('eu', { keys, dataDir });
     await node.addDirectives([author.sign('older', { version: 1 }), author.sign('newer', { version: 2 })]);
-    await node.writeSnapshot();
+    await node.storage.writeFile();
     const directives = [
       author.sign('older', { version: 2 }),
       author.sign('newer', { version: 1 }),
@@ -144,7 +144,7 @@ describe('two nodes with one data folder', () => {
     await node.stop();
     expect(await namesIn(dataDir)).toEqual(['newer', 'older']);
     const restarted = await startNode('eu', { keys, dataDir });
-    expect([...restarted.node.directives.values()].map(({ version }) => version)).toEqual([2, 2]);
+    expect([...restarted.node.directives.current.values()].map(({ version }) => version)).toEqual([2, 2]);
   });
 
   test('a write starts over if the other has written since the file was read', async () => {

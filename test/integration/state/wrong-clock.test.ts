@@ -5,14 +5,14 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { nodeId, unixMillis, type Version } from '../../../src/base/brands.ts';
 import { systemClock } from '../../../src/driver/clock.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
-import { writeSnapshot } from '../../../src/state/snapshot/snapshot.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
+import { writeSnapshot } from '../../../src/state/snapshot/snapshot.ts';
 import { validMetadataOf } from '../../../src/wire/metadata.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
-import { MESH, sourcesOf } from '../../helpers/transport/linked-nodes.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
 import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import { MESH, sourcesOf } from '../../helpers/transport/linked-nodes.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
@@ -47,7 +47,7 @@ async function start(id: string, leftMs: number, flags: FlagValues = {}) {
 }
 
 function relabel(node: MusterNode, step: string): void {
-  node.setMetadata({ ...node.metadata, labels: { step } });
+  node.setMetadata({ ...node.driver.metadata.current, labels: { step } });
 }
 
 async function shows(observer: MusterNode, { id }: MusterNode, step: string): Promise<void> {
@@ -102,7 +102,7 @@ describe('an agent whose clock jumps past the end of its certificate', () => {
   test('goes by the validity of a new certificate as soon as it uses one', async () => {
     const { node, clock } = await start('store', 20 * MINUTE_MS);
     clock.aheadMs = 30 * MINUTE_MS;
-    node.configureTls(sourcesOf(await certificateFor('store', DAY_MS, -25 * MINUTE_MS), ca));
+    node.tls?.configure(sourcesOf(await certificateFor('store', DAY_MS, -25 * MINUTE_MS), ca));
     await eventually({
       what: 'a version within the new certificate',
       read: () => node.member(node.id)?.version ?? 0,

@@ -7,10 +7,10 @@ import { beforeAll, describe, expect, onTestFailed, onTestFinished, test, vi } f
 import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import { DemoNetwork } from '../../../src/cli/demo/network.ts';
 import { systemClock } from '../../../src/driver/clock.ts';
+import type { MusterNode } from '../../../src/node/muster-node.ts';
 import { ClientPool } from '../../../src/transport/grpc/client-pool.ts';
 import { GossipServer } from '../../../src/transport/grpc/gossip-server.ts';
 import { gossipService } from '../../../src/transport/grpc/service.ts';
-import type { MusterNode } from '../../../src/node/muster-node.ts';
 import { FairHandshakes } from '../../../src/transport/port/fair-handshakes.ts';
 import { NOBODY, TlsGate } from '../../../src/transport/port/tls-gate.ts';
 import type { MeshTls } from '../../../src/transport/tls/mesh-tls.ts';
@@ -18,8 +18,8 @@ import { eventually } from '../../helpers/general/eventually.ts';
 import { freeze, freezeCpuTime } from '../../helpers/general/fake-time.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
-import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
+import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 
 const MESH = 'acme';
 /** A complete TLS record with the first byte of a ClientHello. */
@@ -398,7 +398,7 @@ describe('a mesh with certificates', () => {
   test('uses a renewed certificate without a failed handshake', async () => {
     const [a, b] = await pair();
     const { cert, key } = await certificateOf('b');
-    b.node.configureTls({ cert, key, ca: ca.cert });
+    b.node.tls?.configure({ cert, key, ca: ca.cert });
     await eventually({
       what: 'b has reloaded its certificate',
       read: () => logged(b, 'GOSSIP_CERTIFICATE_RELOADED').length,
@@ -436,7 +436,7 @@ describe('a mesh with certificates', () => {
       [{ cert, key, ca: ca.cert }, 'the certificate belongs to "b", not to "a"'],
       [{ cert: old.cert, key: old.key, ca: ca.cert }, 'it was issued before the present one'],
     ] as const) {
-      a.node.configureTls(sources);
+      a.node.tls?.configure(sources);
       await eventually({
         what: expected,
         read: () => logged(a, 'GOSSIP_CERTIFICATE_UNUSABLE').map(({ problem }) => String(problem)),
@@ -453,7 +453,7 @@ describe('a mesh with certificates', () => {
     const renewed = await connectAs(a.node.address, await certificateOf('b', newCa));
     expect([await answerTo(old), await answerTo(renewed)]).toEqual(['accepted', 'accepted']);
     const { cert, key } = await certificateOf('a', newCa);
-    a.node.configureTls({ cert, key, ca: newCa.cert });
+    a.node.tls?.configure({ cert, key, ca: newCa.cert });
     await new Promise((resolve) => old.once('close', resolve));
     expect(await answerTo(await connectAs(a.node.address, await certificateOf('b')))).toBe(
       'certificate_unknown_issuer',
@@ -488,7 +488,7 @@ describe('a mesh with certificates', () => {
     const current = await connectAs(a.node.address, await certificateOf('b'));
     expect(await answerTo(current)).toBe('accepted');
     expect(await answerTo(await connectAs(a.node.address, stolen))).toBe('certificate_replaced');
-    a.node.configureTls({ ...(await certificateOf('a')), ca: ca.cert });
+    a.node.tls?.configure({ ...(await certificateOf('a')), ca: ca.cert });
     await eventually({
       what: 'a has a new certificate too',
       read: () => logged(a, 'GOSSIP_CERTIFICATE_RELOADED').length,
@@ -538,7 +538,7 @@ describe('a mesh with certificates', () => {
     expect(a.node.warnings()).toEqual([
       expect.stringMatching(/^The certificate for gossip expires on .*: renew it, such as with "muster renew"\.$/),
     ]);
-    a.node.configureTls(await renewed('a', a.clock.aheadMs));
+    a.node.tls?.configure(await renewed('a', a.clock.aheadMs));
     await eventually({
       what: 'no more warning',
       read: () => a.node.warnings(),
@@ -550,7 +550,7 @@ describe('a mesh with certificates', () => {
     const a = await start('a');
     const b = await start('b', { join: a.node.address });
     b.clock.aheadMs = day / 12;
-    b.node.setMetadata({ ...b.node.metadata, labels: { life: 'second' } });
+    b.node.setMetadata({ ...b.node.driver.metadata.current, labels: { life: 'second' } });
     b.clock.aheadMs += 10_000;
     await eventually({
       what: 'a warning',

@@ -1,15 +1,15 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
+import type { SiblingRequest } from '../../../src/checks/pod/contract.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
 import { callSibling, SIBLING_PROTOCOL } from '../../../src/transport/alpn/sibling.ts';
-import type { SiblingRequest } from '../../../src/checks/pod/contract.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
-import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { type Issued, makeCa, makeCertificate, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { MetricsText } from '../../helpers/platform/metrics-text.ts';
+import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 
 const RESPONSE = { instance: 'there', name: 'pods', isSettled: true, service: 'ready' } as const;
 const LINE = '{"ask":"service"}\n';
@@ -32,7 +32,7 @@ async function replica(flags: object = { siblings: 'pods' }, key = app) {
     log: (line) => void log.push(line),
   });
   const requests: SiblingRequest[] = [];
-  const { siblings } = node.replica;
+  const { siblings } = node;
   if (siblings !== undefined) {
     siblings.serve = (request, respond) => {
       requests.push(request);

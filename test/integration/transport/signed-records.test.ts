@@ -4,20 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { millis, nodeId, unixMillis, type Version } from '../../../src/base/brands.ts';
-import { ClientPool } from '../../../src/transport/grpc/client-pool.ts';
-import { gossipService } from '../../../src/transport/grpc/service.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
-import { signRecord } from '../../../src/transport/signing/record-signature.ts';
 import { writeSnapshot } from '../../../src/state/snapshot/snapshot.ts';
 import type { Delta } from '../../../src/store/delta.ts';
 import { MemberRecord } from '../../../src/store/record.ts';
+import { ClientPool } from '../../../src/transport/grpc/client-pool.ts';
+import { gossipService } from '../../../src/transport/grpc/service.ts';
+import { signRecord } from '../../../src/transport/signing/record-signature.ts';
 import { encodeMetadata } from '../../../src/wire/metadata.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
-import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { type Issued, makeCa, makeNodeCertificate, parsed } from '../../helpers/platform/certificates.ts';
+import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 
 const MESH = 'acme';
 const FORGED = encodeMetadata({ apiEndpoint: 'https://evil.example.com', apiPort: 443, labels: { env: 'evil' } });
@@ -170,7 +170,7 @@ describe('signed records', () => {
   test('have the new certificate after a renewal', async () => {
     const before = nodes[0]?.member(nodeId('b'))?.version ?? 0;
     const renewed = await certificateOf('b');
-    nodes[1]?.configureTls({ ...renewed, ca: ca.cert });
+    nodes[1]?.tls?.configure({ ...renewed, ca: ca.cert });
     await eventually({
       what: 'a new version of b at all nodes',
       read: () => nodes.every((node) => (node.member(nodeId('b'))?.version ?? 0) > before),

@@ -5,9 +5,9 @@ import { nodeId, unixMillis, type Version } from '../../../src/base/brands.ts';
 import { DAY_MS, HOUR_MS } from '../../../src/base/duration.ts';
 import { revocationContent, revocationsOf } from '../../../src/directives/revocation.ts';
 import { systemClock } from '../../../src/driver/clock.ts';
-import { signRecord } from '../../../src/transport/signing/record-signature.ts';
 import { encodeState, NO_STATE, type StoredState } from '../../../src/state/snapshot/stored-state.ts';
 import { MemberRecord } from '../../../src/store/record.ts';
+import { signRecord } from '../../../src/transport/signing/record-signature.ts';
 import { encodeMetadata } from '../../../src/wire/metadata.ts';
 import { PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
@@ -72,7 +72,7 @@ async function startReplica(authors = [author]) {
   const node = localNode({ id: 'us', mesh: 'acme', flags, clock, log: (line) => log.push(line) });
   onTestFinished(async () => node.stop());
   await node.start();
-  return { node, log, held: () => [...node.directives.values()].map(({ name }) => name).toSorted() };
+  return { node, log, held: () => [...node.directives.current.values()].map(({ name }) => name).toSorted() };
 }
 
 const store = async (state: Partial<StoredState>, mesh = 'acme') =>
@@ -128,11 +128,11 @@ test.for<[string, RegExp, () => unknown, () => unknown]>([
     expect(await node.addDirectives([revocation('eu')])).toEqual(['added']);
     await expect.poll(() => node.warnings().join(), PATIENTLY).toMatch(cause);
     expect(log.join()).toContain('STATE_NOT_STORED');
-    expect(node.observations).not.toHaveProperty('keepsState');
+    expect(node.driver.metadata.observations).not.toHaveProperty('keepsState');
     expect(await secret.value()).toEqual(before);
     await mend();
     await expect.poll(() => node.warnings(), PATIENTLY).toEqual([]);
-    expect(node.observations.keepsState).toBe(true);
+    expect(node.driver.metadata.observations.keepsState).toBe(true);
     expect((await startReplica()).held()).toEqual(['eu']);
   },
 );
@@ -215,7 +215,7 @@ test('state: forged records and directives have no effect, and do not displace r
   const { node, held } = await startReplica();
   await expect.poll(() => node.members(), PATIENTLY).toMatchObject([{ id: 'ap', version: ap.version }, { id: 'us' }]);
   expect(held()).toEqual([]);
-  expect(node.certificateDerOf(node.id)).toEqual(parsed(own).raw);
+  expect(node.tls?.current.credentials.certificate.raw).toEqual(parsed(own).raw);
   await secret.untilItHas('us');
   expect(await secret.state()).toMatchObject({ records: { length: 2 }, directives: [] });
 });
@@ -251,7 +251,7 @@ test.for(['before its start', 'while it runs'])(
         until: (ids) => !ids.includes('eu'),
       });
     }
-    expect(revocationsOf(node.directives)).toEqual({ revoked: ['eu'], readmitted: ['ap'] });
+    expect(revocationsOf(node.directives.current)).toEqual({ revoked: ['eu'], readmitted: ['ap'] });
     await expect.poll(listed, PATIENTLY).toContain('sa');
     expect(listed()).not.toContain('eu');
     expect(await node.addDirectives([signed('sa', true)])).toEqual(['ahead']);

@@ -12,10 +12,10 @@ import { stringify } from 'yaml';
 import { newUserKey } from '../../../src/platform/security/user-key.ts';
 import { selectClusters } from '../../../src/sign-in/login/kubectl/selection.ts';
 import type { Profile } from '../../../src/sign-in/login/profile/profile.ts';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { MESH } from '../../helpers/directives/policy-author.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { ReleasedMesh } from '../../helpers/released/released-mesh.ts';
 import { issueAuthCertificates, listen } from '../../helpers/sign-in/auth-servers.ts';
 import { startAgent } from '../../helpers/sign-in/policy-cluster.ts';
@@ -62,7 +62,7 @@ async function start(listOf: (earlier: number, own: Listed) => List) {
   await writeFile(join(folder, 'clusters.yaml'), stringify({ mesh: MESH, clusters: [shop] }));
   const run = async (line: string) =>
     runInProcess([...line.split(' '), '--yes', `--dir=${folder}`, `--http=${address}`]);
-  return { run, directives: () => agent.node.directives.size };
+  return { run, directives: () => agent.node.directives.current.size };
 }
 
 test.for<readonly [string, (earlier: number) => List]>([

@@ -5,8 +5,8 @@ import { checkSiblings } from '../../../src/cli/doctor/siblings.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
-import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
+import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { configOf } from '../../unit/platform/config/inputs.ts';
 
 const ca = await makeCa();
@@ -33,7 +33,7 @@ async function startPod(at: number, name = 'pods', isSettled = true, id: keyof t
     bind: `127.0.0.${at}:${port}`,
     flags: { ...flagsOf(id), siblings: name },
   });
-  const { siblings } = node.replica;
+  const { siblings } = node;
   if (siblings !== undefined) siblings.serve = (_, respond) => respond({ instance: String(at), name, isSettled });
   await node.start();
   onTestFinished(async () => node.stop());

@@ -94,7 +94,7 @@ describe('the routes for directives', () => {
   it('say that a cluster without keys takes none, and it publishes nothing', async () => {
     const agent = await startAgent([]);
     expect(await (await post(agent, { directives: [] })).json()).toMatchObject({ code: 'NO_POLICY_KEYS' });
-    expect(agent.node.observations).toEqual({});
+    expect(agent.node.driver.metadata.observations).toEqual({});
   });
 
   it('limit the large bodies in progress, and still take a small one', async () => {
@@ -130,7 +130,7 @@ describe('the routes for directives', () => {
     // Each receiver verifies all signatures, and each read lists all directives.
     const patiently = { timeout: 4 * HANG_MS, interval: 1_000 };
     await expect
-      .poll(() => agent.node.observations.policy, patiently)
+      .poll(() => agent.node.driver.metadata.observations.policy, patiently)
       .toMatchObject({ held: checksum, enforced: checksum });
     expect((await heldAt(auth)).directives).toHaveLength(MAX_DIRECTIVES);
     const replica = await startAuthServer(KEYS, new FakeCluster(), agent.url);
@@ -147,7 +147,7 @@ describe('an auth server and its agent', () => {
     await send(agent, sign('b'));
     const both = checksumOf(sign('a'), sign('b'));
     const published = { keys: [shortKey(publicKey)], held: both, enforced: both, matchesAliases: true };
-    await soon(() => agent.node.observations.policy).toEqual(published);
+    await soon(() => agent.node.driver.metadata.observations.policy).toEqual(published);
     expect([agent.codes, auth.codes]).toEqual(Array(2).fill(expect.arrayContaining(['DIRECTIVE_ADDED'])));
     expect((await fetch(agent.url + DIRECTIVES_PATH)).status).toBe(401);
     expect((await proven(agent, DIRECTIVES_PATH, { server: 'prod-us' })).status).toBe(401);
@@ -155,7 +155,7 @@ describe('an auth server and its agent', () => {
 
     await agent.stop();
     const restarted = await startAgent(KEYS, { ...flags, httpBind: agent.address });
-    await soon(() => restarted.node.observations.policy).toEqual(published);
+    await soon(() => restarted.node.driver.metadata.observations.policy).toEqual(published);
   });
 
   it('show that nothing is enforced once the auth server has stopped', async () => {
@@ -167,7 +167,7 @@ describe('an auth server and its agent', () => {
     expect(await page.text()).toMatch(/<dt>Policy<\/dt><dd><bdi[^>]*>none<.*<dt>Policy keys/s);
     expect(await agent.metrics.scrape()).toContain('muster_policy_lagging 0');
     await auth.stop();
-    await soon(() => agent.node.observations.policy?.enforced).toBeUndefined();
+    await soon(() => agent.node.driver.metadata.observations.policy?.enforced).toBeUndefined();
     expect(await agent.metrics.scrape()).toContain('muster_policy_lagging 1');
   });
 
@@ -188,7 +188,7 @@ describe('an auth server and its agent', () => {
     await soon(async () => (await heldAt(auth)).checksum).toBe(checksumOf(sign('a')));
     const problem = expect.stringContaining('--print-manifest | kubectl apply -f -"');
     expect(await readiness(auth)).toEqual({ status: 'ready', warnings: [problem] });
-    await soon(() => agent.node.observations.policy).toEqual({
+    await soon(() => agent.node.driver.metadata.observations.policy).toEqual({
       keys: [shortKey(publicKey)],
       held: checksumOf(sign('a')),
       problem,
@@ -199,34 +199,36 @@ describe('an auth server and its agent', () => {
     const agent = await startAgent(KEYS, { label: ['env=prod'] });
     const auth = await startAuthServer(KEYS, new FakeCluster(), agent.url);
     const problem = expect.stringMatching(/^agent and sign-in server have different labels: .*see env/);
-    await soon(() => agent.node.observations.policy).toMatchObject({ problem });
+    await soon(() => agent.node.driver.metadata.observations.policy).toMatchObject({ problem });
     expect(await readiness(auth)).toEqual({ status: 'ready', warnings: [problem] });
     await auth.stop();
     await startAuthServer(KEYS, new FakeCluster(), agent.url, { label: ['env=prod'] });
-    await soon(() => agent.node.observations.policy?.problem).toBeUndefined();
+    await soon(() => agent.node.driver.metadata.observations.policy?.problem).toBeUndefined();
   });
 
   it('report a label that was set over HTTP once the policy selects by it', async () => {
     const { agent } = await startCluster();
-    agent.node.setMetadata({ ...agent.node.metadata, labels: { env: 'prod' } });
+    agent.node.setMetadata({ ...agent.node.driver.metadata.current, labels: { env: 'prod' } });
     const grants = [{ role: 'view', period: '1h', clusters: 'env!=prod' }];
     const content = Buffer.from(JSON.stringify({ rules: [{ when: { groups: 'dev' }, grants }] }));
     await send(agent, signDirective({ kind: 'policy', name: '', version: 1, content }, MESH, KEY));
-    await soon(() => agent.node.observations.policy?.problem).toContain('the policy would select differently');
+    await soon(() => agent.node.driver.metadata.observations.policy?.problem).toContain(
+      'the policy would select differently',
+    );
   });
 
   it('report no directives as enforced while the sessions cannot be read', async () => {
     const { agent, cluster } = await startCluster();
-    await soon(() => agent.node.observations.policy?.enforced).toBe(checksumOf());
+    await soon(() => agent.node.driver.metadata.observations.policy?.enforced).toBe(checksumOf());
     cluster.refuse = ({ path }) => (path.includes('/signins') ? { status: 500, message: 'no storage' } : undefined);
     await send(agent, sign('a'));
-    await soon(() => agent.node.observations.policy).toMatchObject({
+    await soon(() => agent.node.driver.metadata.observations.policy).toMatchObject({
       held: checksumOf(sign('a')),
       enforced: checksumOf(),
       problem: 'no session can be ended: no storage',
     });
     cluster.refuse = undefined;
-    await soon(() => agent.node.observations.policy?.enforced).toBe(checksumOf(sign('a')));
+    await soon(() => agent.node.driver.metadata.observations.policy?.enforced).toBe(checksumOf(sign('a')));
   });
 
   it('fetch the directives of a key that a reload adds', async () => {
@@ -235,8 +237,8 @@ describe('an auth server and its agent', () => {
     const note = second.sign('b');
     await send(agent, sign('a'), note);
     const auth = await startAuthServer(KEYS, new FakeCluster(), agent.url);
-    await soon(() => agent.node.observations.policy?.enforced).toBe(checksumOf(sign('a')));
+    await soon(() => agent.node.driver.metadata.observations.policy?.enforced).toBe(checksumOf(sign('a')));
     auth.setKeys([...KEYS, second.publicKey]);
-    await soon(() => agent.node.observations.policy?.enforced).toBe(checksumOf(sign('a'), note));
+    await soon(() => agent.node.driver.metadata.observations.policy?.enforced).toBe(checksumOf(sign('a'), note));
   });
 });

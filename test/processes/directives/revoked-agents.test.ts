@@ -59,7 +59,10 @@ it('revocation: a cluster cannot rejoin, also after a restart from the snapshot 
     thief,
     /refuses the certificate of this node, because it is revoked, or was removed: .*--undo stolen/,
   );
-  expect([thief.node.isRevokedByPeers, first.node.isRevokedByPeers]).toEqual([true, false]);
+  expect([thief.node.tls?.revocationNotices.isRevoked, first.node.tls?.revocationNotices.isRevoked]).toEqual([
+    true,
+    false,
+  ]);
 
   await first.node.stop();
   const eu = await startNode('eu', { keys, ca, dataDir });
@@ -94,9 +97,13 @@ it.each([false, true])(
     const eu = await startNode('eu', { keys, ca });
     await publish(eu, 'store', { revoked: true });
     const { node } = await startNode('store', { keys: [], ca, ...(outbound && { outbound }), join: eu.node.address });
-    await eventually({ what: 'it knows', read: () => node.isRevokedByPeers, until: Boolean });
+    await eventually({ what: 'it knows', read: () => node.tls?.revocationNotices.isRevoked, until: Boolean });
     await publish(eu, 'store', { revoked: false, from: 0 });
-    await eventually({ what: 'it is accepted', read: () => node.isRevokedByPeers, until: (isRevoked) => !isRevoked });
+    await eventually({
+      what: 'it is accepted',
+      read: () => node.tls?.revocationNotices.isRevoked,
+      until: (isRevoked) => !isRevoked,
+    });
   },
 );
 
@@ -109,7 +116,7 @@ it('revocation: a node that gets only the readmission drops the record with the 
   await publish(eu, 'other', { revoked: false, from: 0 });
   await publish(eu, 'stolen', { revoked: false, from: Date.now() + 1_000 });
   expect(idsAt(eu)).toBe('eu,other');
-  thief.node.setMetadata({ ...thief.node.metadata, labels: { changed: 'yes' } });
+  thief.node.setMetadata({ ...thief.node.driver.metadata.current, labels: { changed: 'yes' } });
   await untilRefusing(eu, 'RECORD_REFUSED');
   expect(idsAt(eu)).toBe('eu,other');
 });

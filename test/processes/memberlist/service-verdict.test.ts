@@ -1,19 +1,18 @@
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openAgent } from '../../../src/node/agent.ts';
+import { Pod } from '../../../src/checks/pod/pod.ts';
 import { createClient, type Member } from '../../../src/client/index.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
-import { MusterNode } from '../../../src/node/muster-node.ts';
+import { openAgent } from '../../../src/node/agent.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { AGENT_CONFIG } from '../../../src/platform/config/load.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
-import { Pod } from '../../../src/checks/pod/pod.ts';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { inputOf, runningConfigOf } from '../../unit/platform/config/inputs.ts';
 
 const PATIENTLY = { timeout: HANG_MS, interval: 500 };
@@ -148,8 +147,7 @@ async function startAgent(given: FlagValues): Promise<string> {
   const config = runningConfigOf(AGENT_CONFIG, inputOf({ flags, readFile: () => 'cluster: [' }));
   const logger = createLogger({ level: 'silent', format: 'json' });
   const metrics = createMetrics({ version: 'test', process: false });
-  const node = new MusterNode({ config: config.current, logger, metrics });
-  const agent = await openAgent(config, { node, logger, metrics });
+  const agent = await openAgent(config, { logger, metrics });
   await agent.start(new Promise(() => undefined));
   onTestFinished(async () => agent.stop());
   return `http://${httpBind}`;

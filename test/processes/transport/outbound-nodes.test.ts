@@ -3,16 +3,16 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, type TestContext, test } from 'vitest';
-import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import { nodeId } from '../../../src/base/brands.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
+import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { judgedPortOf } from '../../helpers/memberlist/judged-port.ts';
-import { certificateOf, MESH, sourcesOf } from '../../helpers/transport/linked-nodes.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
 import { type Issued, makeCa } from '../../helpers/platform/certificates.ts';
+import { certificateOf, MESH, sourcesOf } from '../../helpers/transport/linked-nodes.ts';
 
 let ca: Issued;
 
@@ -82,7 +82,7 @@ describe.concurrent('outbound node', () => {
       /^muster_peer_certificate_expiry_timestamp_seconds{member="edge"} \d{10}$/m,
     );
 
-    for (const { node } of [edge, hub]) node.configureTls(sourcesOf(await certificateOf(node.id, ca, 60_000), ca));
+    for (const { node } of [edge, hub]) node.tls?.configure(sourcesOf(await certificateOf(node.id, ca, 60_000), ca));
     // Longer than a link may be silent, and than a renewal takes.
     const cycles = async () =>
       Number(/^muster_handshakes_total{side="server",result="ok"} (\d+)/m.exec(await edge.metrics.scrape())?.[1]);
@@ -128,7 +128,7 @@ describe.concurrent('outbound node', () => {
     await edgeAgain.node.stop();
     await eventually({
       what: 'the relay has the cause',
-      read: () => hubAgain.node.lastErrorOf(hubAgain.node.member(nodeId('edge'))),
+      read: () => hubAgain.node.peers.lastErrorOf(hubAgain.node.member(nodeId('edge'))),
       until: (error) => error?.startsWith('its link has ended') === true,
     });
   });

@@ -54,7 +54,7 @@ test('the CA of ten nodes is replaced, and no node is suspected or loses its pro
     { issuer: renewed, authorities: [renewed] },
   ]) {
     for (const node of nodes) {
-      node.configureTls(await filesOf(node.id, step.issuer, ...step.authorities));
+      node.tls?.configure(await filesOf(node.id, step.issuer, ...step.authorities));
       await delay(PAUSE_MS);
     }
     await areWhole('all nodes are HEALTHY and verified');

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import { type AuthServerHealth, toApiMessage } from '../../../base/metadata.ts';
-import type { MusterNode } from '../../muster-node.ts';
+import type { CoreDriver } from '../../../driver/core-driver.ts';
 import type { EffectiveConfig } from '../../../platform/config/effective.ts';
 import { readPem } from '../../../platform/files/read.ts';
 import { SIGN_IN_REPORT } from '../../../platform/security/reports.ts';
@@ -16,7 +16,7 @@ const INTERVAL_MS = 5_000;
 const READY_INTERVAL_MS = 15_000;
 
 interface AuthMonitorOptions extends ReportTrust {
-  readonly node: Pick<MusterNode, 'observations' | 'observe'>;
+  readonly driver: Pick<CoreDriver, 'metadata' | 'observe'>;
   readonly config: Pick<EffectiveConfig, 'mesh' | 'nodeId' | 'replicated' | 'cluster' | 'authServer'>;
   readonly logger: Logger;
   readonly probe?: typeof probeAuthServer;
@@ -42,12 +42,12 @@ export class AuthServerMonitor {
   }
 
   start(): void {
-    const { node, config } = this.#options;
+    const { driver, config } = this.#options;
     if (config.cluster.hasAuthServer === false) {
       this.#publish(undefined);
       return;
     }
-    this.#health = new SteadyAuthHealth(node.observations.authServer, performance.now());
+    this.#health = new SteadyAuthHealth(driver.metadata.observations.authServer, performance.now());
     // Give the first report time to arrive before checking, because a report says more than `/readyz`.
     this.#checkIn(this.reports.hasReported ? 0 : INTERVAL_MS);
   }
@@ -77,11 +77,11 @@ export class AuthServerMonitor {
   }
 
   async #find(isStarting: boolean): Promise<AuthFinding | undefined> {
-    const { node, config } = this.#options;
+    const { driver, config } = this.#options;
     const reports = this.reports.current;
     // Prefer a READY report, because the report of a stopped process is still valid when its successor starts.
     const report = reports.find(({ status }) => status === 'READY') ?? reports[0];
-    const { authUrl } = node.observations;
+    const { authUrl } = driver.metadata.observations;
     const isExpected = this.reports.hasReported || config.authServer !== undefined || authUrl !== undefined;
     if (!isExpected) return undefined;
     const own = report === undefined ? await this.#askOwn() : { status: report.status, message: report.message };
@@ -98,11 +98,11 @@ export class AuthServerMonitor {
    * @returns undefined if its other reports show that it runs, although not at the address in the agent's configuration
    */
   async #askOwn(): Promise<AuthFinding | undefined> {
-    const { node, config } = this.#options;
+    const { driver, config } = this.#options;
     const localUrl = config.authServer?.localUrl;
     const found = localUrl === undefined ? undefined : await this.#probe(localUrl);
     if (found !== undefined && found.status !== 'UNREACHABLE') return found;
-    const { relaysTunnels, tunnelRelays, policy } = node.observations;
+    const { relaysTunnels, tunnelRelays, policy } = driver.metadata.observations;
     if ((relaysTunnels ?? tunnelRelays ?? policy?.enforced) !== undefined) return undefined;
     const cause = found === undefined ? '' : `, and does not respond at ${localUrl} (${found.message})`;
     // If only --auth-url says that there is an auth server, the user may have meant a server of their own.
@@ -120,9 +120,9 @@ export class AuthServerMonitor {
   }
 
   #publish(authServer: AuthServerHealth | undefined): void {
-    const { node, logger } = this.#options;
-    const { authServer: before } = node.observations;
-    node.observe({ authServer });
+    const { driver, logger } = this.#options;
+    const { authServer: before } = driver.metadata.observations;
+    driver.observe({ authServer });
     if (authServer === undefined || authServer === before) return;
     const { status, message: problem } = authServer;
     if (status !== 'READY') logger.warn({ code: 'AUTH_SERVER_FAILING', status, problem }, 'sign-in is failing');

@@ -67,7 +67,7 @@ export const LIES: readonly Attack[] = [
         return { monotonic, wall: unixMillis(wall + ahead) };
       };
       const node = localNode({ id: 'd', mesh: mesh.agents.mesh, join: [mesh.all[0].gossip], clock });
-      const publish = (apiPort: number): void => node.setMetadata({ ...node.metadata, apiPort });
+      const publish = (apiPort: number): void => node.setMetadata({ ...node.driver.metadata.current, apiPort });
       try {
         await node.start();
         await mesh.allShow('d', (member) => member?.peerState === 'HEALTHY');

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
-import { openAgent } from '../../../../src/node/agent.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { createMetrics } from '../../../../src/metrics/metrics.ts';
-import { MusterNode } from '../../../../src/node/muster-node.ts';
+import { openAgent } from '../../../../src/node/agent.ts';
+import type { MusterNode } from '../../../../src/node/muster-node.ts';
 import { AUTH_SERVER_CONFIG } from '../../../../src/platform/config/auth.ts';
 import type { FlagValues } from '../../../../src/platform/config/layer.ts';
 import { AGENT_CONFIG } from '../../../../src/platform/config/load.ts';
@@ -98,7 +98,7 @@ export class Cluster {
 
   /** Those of its agent, also after a stop. */
   get directives(): Directives {
-    return this.#node?.directives ?? new DirectiveSet();
+    return this.#node?.directives.current ?? new DirectiveSet();
   }
 
   obeys(key: string): boolean {
@@ -108,7 +108,7 @@ export class Cluster {
   /** What its memberlist says of a cluster. */
   viewOf({ id }: Cluster) {
     const member = this.#node?.member(nodeId(id));
-    const certificate = this.#node?.certificateOf(nodeId(id));
+    const certificate = this.#node?.signing?.verifier.validityOf(nodeId(id));
     return member && { ...validMetadataOf(member.metadata), state: member.state, left: member.left, certificate };
   }
 
@@ -148,10 +148,9 @@ export class Cluster {
     const agentConfig = runningConfigOf(AGENT_CONFIG, input);
     const authConfig = runningConfigOf(AUTH_SERVER_CONFIG, input);
     const metrics = createMetrics({ version: 'test', process: false });
-    const node = new MusterNode({ config: agentConfig.current, logger, metrics });
-    const agent = await openAgent(agentConfig, { node, logger, metrics });
+    const agent = await openAgent(agentConfig, { logger, metrics });
     await agent.start(new Promise(() => undefined));
-    this.#node = node;
+    this.#node = agent.node;
     this.#apiUrl ??= this.#api.listen();
     const authServer = this.kind.isAgentOnly
       ? undefined

@@ -2,13 +2,13 @@ import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { pino } from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { AuthServerMonitor } from '../../../../src/node/sign-in/auth-server/monitor.ts';
-import { type AuthFinding, probeAuthServer } from '../../../../src/node/sign-in/auth-server/probe.ts';
 import { millis, nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../../src/base/metadata.ts';
 import { OwnMetadata } from '../../../../src/driver/own-metadata.ts';
-import { listen } from '../../../helpers/node/api-monitor.ts';
+import { AuthServerMonitor } from '../../../../src/node/sign-in/auth-server/monitor.ts';
+import { type AuthFinding, probeAuthServer } from '../../../../src/node/sign-in/auth-server/probe.ts';
 import { freeze } from '../../../helpers/general/fake-time.ts';
+import { listen } from '../../../helpers/node/api-monitor.ts';
 import { makeCa, makeCertificate } from '../../../helpers/platform/certificates.ts';
 
 const CLUSTER = {
@@ -35,10 +35,8 @@ function agent(config: Partial<Options['config']> = {}, observations: ClusterObs
   const published: (string | undefined)[] = [];
   const responses = new Map<string, AuthFinding>();
   const monitor = new AuthServerMonitor({
-    node: {
-      get observations() {
-        return own.observations;
-      },
+    driver: {
+      metadata: own,
       observe: (next) => void (own.observe(next) && published.push(next.authServer?.status)),
     },
     config: { mesh: 'acme', nodeId: nodeId('eu'), replicated: false, cluster: CLUSTER, ...config },

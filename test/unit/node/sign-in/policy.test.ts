@@ -1,11 +1,11 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AgentPolicy } from '../../../../src/node/sign-in/policy.ts';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import type { PolicyState } from '../../../../src/base/metadata.ts';
 import { checkPolicy } from '../../../../src/cli/doctor/policy.ts';
+import { OwnMetadata } from '../../../../src/driver/own-metadata.ts';
 import { createMetrics } from '../../../../src/metrics/metrics.ts';
 import { MusterNode } from '../../../../src/node/muster-node.ts';
-import { OwnMetadata } from '../../../../src/driver/own-metadata.ts';
+import { AgentPolicy } from '../../../../src/node/sign-in/policy.ts';
 import { createLogger } from '../../../../src/platform/observability/logger.ts';
 import { LEASE_MS } from '../../../../src/platform/security/reports.ts';
 import type { ListedMember } from '../../../../src/remote/agent-api.ts';
@@ -31,13 +31,20 @@ function agentOf(meshCa?: string) {
   const config = configOf({ flags: { policyKey: [KEY] } });
   const logger = createLogger({ level: 'silent', format: 'json' });
   const parts = { config, logger, metrics: createMetrics({ version: '0', process: false }) };
-  const node = new MusterNode(parts);
-  const { reports } = new AgentPolicy({ ...parts, node, current: () => config, meshCa: () => meshCa, now });
+  const { driver, directives } = new MusterNode(parts);
+  const { reports } = new AgentPolicy({
+    ...parts,
+    driver,
+    directives,
+    current: () => config,
+    meshCa: () => meshCa,
+    now,
+  });
   const report = async (startedAt: number, enforced: string, sequence = 1) =>
     reports.take(JSON.stringify({ startedAt, enforced, sequence, until: Date.now() + 1_000 }));
   const enforcedAfter = (ms: number): string | undefined => {
     vi.advanceTimersByTime(ms);
-    return node.observations.policy?.enforced;
+    return driver.metadata.observations.policy?.enforced;
   };
   return { report, enforcedAfter };
 }

@@ -1,11 +1,11 @@
 import { pino } from 'pino';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import * as z from 'zod';
-import { ReportLeases } from '../../../../src/node/sign-in/report-leases.ts';
-import { publishTunnels } from '../../../../src/node/sign-in/tunnels.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../../src/base/metadata.ts';
 import { OwnMetadata } from '../../../../src/driver/own-metadata.ts';
+import { ReportLeases } from '../../../../src/node/sign-in/report-leases.ts';
+import { publishTunnels } from '../../../../src/node/sign-in/tunnels.ts';
 import type { AuthConfig } from '../../../../src/platform/config/auth.ts';
 import {
   LEASE_MS,
@@ -38,7 +38,7 @@ function agent(role: 'relay' | 'outbound' | 'neither') {
   own.observe({ musterVersion: '1.0.0' });
   const published: ClusterObservations[] = [];
   const leases = publishTunnels({
-    node: {
+    driver: {
       observe: (observations) => void (own.observe(observations) && published.push(own.observations)),
     },
     config: { mesh: 'acme', nodeId: nodeId('eu'), isRelay: role === 'relay', outbound: role === 'outbound' },

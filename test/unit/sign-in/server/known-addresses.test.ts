@@ -1,9 +1,9 @@
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
-import { joinKnownAddresses } from '../../../../src/node/sign-in/known-addresses.ts';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
 import { REVOCATION, type Revocation, revocationContent } from '../../../../src/directives/revocation.ts';
 import type { MemberView } from '../../../../src/gossip/contract/view.ts';
+import { joinKnownAddresses } from '../../../../src/node/sign-in/known-addresses.ts';
 import { ADDRESS_REPORT, type AddressReport } from '../../../../src/platform/security/reports.ts';
 import { KnownAddresses } from '../../../../src/sign-in/server/known-addresses.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
@@ -132,10 +132,10 @@ function agentOf(meshCa: string | undefined, expiresInMs = DAY_MS) {
   const leases = joinKnownAddresses({
     node: {
       listening: true,
-      certificateOf: () => ({ from: unixMillis(0), to: unixMillis(Date.now() + expiresInMs) }),
       members: () => [{ address: 'eu:7946' } as MemberView],
       join: (targets) => void joined.push(...targets),
     },
+    verifier: { validityOf: () => ({ from: unixMillis(0), to: unixMillis(Date.now() + expiresInMs) }) },
     config: { mesh: MESH, nodeId: nodeId('eu') },
     meshCa: () => meshCa,
     now: () => unixMillis(Date.now()),
