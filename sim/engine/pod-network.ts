@@ -1,5 +1,6 @@
 import type { Random } from '../../src/base/random.ts';
-import type { SiblingNetwork, SiblingRequest, SiblingResponse } from '../../src/checks/pod/contract.ts';
+import type { SiblingNetwork } from '../../src/checks/pod/contract.ts';
+import type { SiblingRequest, SiblingResponse } from '../../src/wire/sibling-messages.ts';
 import { isListed } from './balancer.ts';
 import type { Host, NodeProcess } from './host.ts';
 import type { Network } from './network.ts';

@@ -4,7 +4,7 @@ import { isIP, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import type { HostPort } from '../platform/net/address.ts';
-import type { SiblingNetwork, SiblingRequest, SiblingResponse } from '../checks/pod/contract.ts';
+import type { SiblingRequest, SiblingResponse } from '../wire/sibling-messages.ts';
 import { callSibling, type SiblingAcceptor, serveSibling } from './alpn/sibling.ts';
 import { type Dns, systemDns } from './socket/resolver.ts';
 import type { MeshTls } from './tls/mesh-tls.ts';
@@ -37,7 +37,7 @@ function isSpecific({ host }: HostPort): boolean {
  * Provides DNS lookups and connections for the calls between siblings, which are the replicas of one member. `Pod`
  * makes all decisions.
  */
-export class SiblingCalls implements SiblingNetwork, SiblingAcceptor {
+export class SiblingCalls implements SiblingAcceptor {
   readonly name: string;
   readonly instance = randomUUID();
   readonly isReachable: boolean;

@@ -1,4 +1,4 @@
-import type { Relation, SiblingResponse } from './contract.ts';
+import type { Relation, SiblingResponse } from '../../wire/sibling-messages.ts';
 import { SETTLE_MS, type Siblings } from './siblings.ts';
 import type { Timers } from './timers.ts';
 

@@ -1,17 +1,8 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { SiblingVerdict } from '../../gossip/contract/input.ts';
 import { serviceFieldsOf } from '../../wire/service-fields.ts';
-import type {
-  Check,
-  PodFindings,
-  PodRuntime,
-  PodService,
-  PublicRequest,
-  PublicResponse,
-  ServerFinding,
-  SiblingRequest,
-  SiblingResponse,
-} from './contract.ts';
+import type { PodService, SiblingRequest, SiblingResponse } from '../../wire/sibling-messages.ts';
+import type { Check, PodFindings, PodRuntime, PublicRequest, PublicResponse, ServerFinding } from './contract.ts';
 import { CopyCheck, type PodRole } from './copy-check.ts';
 import { JointCheck } from './joint-check.ts';
 import { News } from './news.ts';

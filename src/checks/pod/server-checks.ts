@@ -1,5 +1,6 @@
 import type { UnixMillis } from '../../base/brands.ts';
-import type { Check, PodRuntime, PodService, ServerFinding } from './contract.ts';
+import type { PodService } from '../../wire/sibling-messages.ts';
+import type { Check, PodRuntime, ServerFinding } from './contract.ts';
 import { type ServerState, SteadyServiceHealth } from './service-health.ts';
 import type { Timers } from './timers.ts';
 

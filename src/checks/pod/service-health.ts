@@ -2,7 +2,8 @@ import type { UnixMillis } from '../../base/brands.ts';
 import type { ApiServerHealth } from '../../base/metadata.ts';
 import { OVERDUE_CAUSE } from '../../base/service-causes.ts';
 import { SteadyHealth } from '../../base/steady-health.ts';
-import type { PodService, ServerFinding } from './contract.ts';
+import type { PodService } from '../../wire/sibling-messages.ts';
+import type { ServerFinding } from './contract.ts';
 import { FailureCause } from './failure-cause.ts';
 
 /**

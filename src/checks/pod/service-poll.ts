@@ -1,6 +1,6 @@
 import type { SiblingVerdict } from '../../gossip/contract/input.ts';
 import type { SharedRecord } from '../../gossip/contract/view.ts';
-import type { SiblingResponse } from './contract.ts';
+import type { SiblingResponse } from '../../wire/sibling-messages.ts';
 import type { ServerChecks } from './server-checks.ts';
 import { MAX_SIBLINGS, SETTLE_MS, type Siblings } from './siblings.ts';
 import type { Timers } from './timers.ts';

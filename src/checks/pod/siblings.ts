@@ -1,5 +1,6 @@
 import type { NodeId } from '../../base/brands.ts';
-import type { Relation, SiblingNetwork, SiblingRequest, SiblingResponse } from './contract.ts';
+import type { Relation, SiblingRequest, SiblingResponse } from '../../wire/sibling-messages.ts';
+import type { SiblingNetwork } from './contract.ts';
 import type { Timers } from './timers.ts';
 
 /**

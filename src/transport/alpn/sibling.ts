@@ -6,7 +6,7 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { HostPort } from '../../platform/net/address.ts';
 import type { HttpProxy } from '../../platform/net/dial.ts';
 import { type FirstBytesVerdict, judgeFirstBytes } from '../../platform/net/first-bytes.ts';
-import type { SiblingRequest, SiblingResponse } from '../../checks/pod/contract.ts';
+import type { SiblingRequest, SiblingResponse } from '../../wire/sibling-messages.ts';
 import { PeerSocket } from '../socket/peer-socket.ts';
 import { refusalIn } from '../socket/turn-away.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
-import type { SiblingRequest } from '../../../src/checks/pod/contract.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
 import { callSibling, SIBLING_PROTOCOL } from '../../../src/transport/alpn/sibling.ts';
+import type { SiblingRequest } from '../../../src/wire/sibling-messages.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
 import { localNode } from '../../helpers/node/local-node.ts';

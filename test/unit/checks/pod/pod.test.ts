@@ -1,7 +1,8 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { millis, nodeId, unixMillis, type Version } from '../../../../src/base/brands.ts';
-import type { PodRuntime, ServerFinding, SiblingResponse } from '../../../../src/checks/pod/contract.ts';
+import type { PodRuntime, ServerFinding } from '../../../../src/checks/pod/contract.ts';
 import { Pod } from '../../../../src/checks/pod/pod.ts';
+import type { SiblingResponse } from '../../../../src/wire/sibling-messages.ts';
 import { freeze } from '../../../helpers/general/fake-time.ts';
 
 const READY: ServerFinding = { status: 'READY', message: '' };
