@@ -2,8 +2,8 @@ import { type Millis, millis, type Now, nodeId, unixMillis } from '../../src/bas
 import { seededRandom } from '../../src/base/random.ts';
 import { DEFAULT_GOSSIP_CONFIG, type GossipConfig } from '../../src/gossip/contract/config.ts';
 import { GossipCore } from '../../src/gossip/core.ts';
-import { GossipServer } from '../../src/transport/grpc/gossip-server.ts';
 import type { MemberRecord } from '../../src/store/record.ts';
+import { GossipServer } from '../../src/transport/grpc/gossip-server.ts';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 
 /** A day after the members were born: nobody is ahead of the clock. */

@@ -1,9 +1,9 @@
 /** A process that holds several outbound members. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MusterNode } from '../../src/node/muster-node.ts';
-import { MESH } from '../../test/helpers/transport/linked-nodes.ts';
 import { localNode } from '../../test/helpers/node/local-node.ts';
 import type { Issued } from '../../test/helpers/platform/certificates.ts';
+import { MESH } from '../../test/helpers/transport/linked-nodes.ts';
 
 /** Starts more members, or none. The response is the number of members in this process that have a link. */
 export interface MembersRequest {

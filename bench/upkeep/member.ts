@@ -3,9 +3,9 @@ import { type NodeId, unixMillis, type Version } from '../../src/base/brands.ts'
 import type { ApiServerHealth } from '../../src/base/metadata.ts';
 import type { Envelope } from '../../src/gossip/contract/messages.ts';
 import type { Question } from '../../src/gossip/contract/precedence-rules.ts';
-import { signRecord } from '../../src/transport/signing/record-signature.ts';
 import { signParts } from '../../src/platform/security/signature.ts';
 import { MemberRecord } from '../../src/store/record.ts';
+import { signRecord } from '../../src/transport/signing/record-signature.ts';
 import { encodeMetadata } from '../../src/wire/metadata.ts';
 import { withReplicaNotes } from '../../src/wire/replica-notes.ts';
 import { type Issued, parsed } from '../../test/helpers/platform/certificates.ts';

@@ -1,8 +1,8 @@
 import type { ServerHttp2Session } from 'node:http2';
 import type { Result } from '../../src/base/result.ts';
-import { framed, MessageReader } from '../../src/transport/grpc/frames.ts';
 import type { Fingerprint } from '../../src/store/fingerprint.ts';
 import type { MemberRecord } from '../../src/store/record.ts';
+import { framed, MessageReader } from '../../src/transport/grpc/frames.ts';
 import { decodeDiff, decodeHeartbeatRequest, decodeProbeRequest, decodeStepRequest } from '../../src/wire/decode.ts';
 import { encodeDeltaResponse, encodeDiff, encodeProbeResponse, encodeStep } from '../../src/wire/encode.ts';
 import type { Step } from '../../src/wire/step.ts';

@@ -11,9 +11,9 @@ import { brotliCompressSync } from 'node:zlib';
 import { DAY_MS } from '../../src/base/duration.ts';
 import { OUTAGES_PATH } from '../../src/memberlist/json/paths.ts';
 import { MIN_RECOVERY_MS } from '../../src/memberlist/outages/timeline.ts';
+import type { ProgramOptions } from '../../test/helpers/general/program.ts';
 import { AgentProcess, type MemberJson } from '../../test/helpers/node/agent-process.ts';
 import { Agents } from '../../test/helpers/node/agents.ts';
-import type { ProgramOptions } from '../../test/helpers/general/program.ts';
 import { makeCa, makeCertificate } from '../../test/helpers/platform/certificates.ts';
 
 const PATIENCE_MS = 180_000;

@@ -1,8 +1,8 @@
 // Keeps the folder that `muster sidecar` of a release writes for a cluster.
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { runMuster } from '../../test/helpers/general/program.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 import { programIn } from '../../test/helpers/released/release.ts';
 
 function commandsIn(work: string): readonly string[] {

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { OUTAGES_PATH } from '../../src/memberlist/json/paths.ts';
 import { MIN_RECOVERY_MS } from '../../src/memberlist/outages/timeline.ts';
-import { AgentProcess, type MemberJson } from '../../test/helpers/node/agent-process.ts';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { reservePorts } from '../../test/helpers/general/ports.ts';
 import { type ProgramOptions, runMuster } from '../../test/helpers/general/program.ts';
+import { AgentProcess, type MemberJson } from '../../test/helpers/node/agent-process.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 
 const IDS = ['eu', 'us', 'ap'];
 const PATIENCE_MS = 180_000;

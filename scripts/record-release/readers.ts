@@ -1,12 +1,12 @@
 // Signs in at the readers' port of a release, and keeps the tokens that it accepted and the cookie that it set.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { eventually } from '../../test/helpers/general/eventually.ts';
 import { reservePorts } from '../../test/helpers/general/ports.ts';
 import type { ProgramOptions } from '../../test/helpers/general/program.ts';
 import { TOKENS, writeTokens } from '../../test/helpers/http/readers-port.ts';
+import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 
 export async function writeReleasedReaders(program: ProgramOptions, target: string): Promise<void> {
   const [agents, [port = 0], tokens] = [new Agents(), await reservePorts(1), resolve(target, 'tokens')];

@@ -4,12 +4,12 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { HANG_MS } from '../../test/helpers/general/patience.ts';
 import { closedAddress } from '../../test/helpers/general/ports.ts';
 import type { ProgramOptions } from '../../test/helpers/general/program.ts';
 import { RELEASED_ANNOTATION_FLAGS } from '../../test/helpers/memberlist/annotations.ts';
+import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 
 async function stop(agent: AgentProcess): Promise<void> {
   agent.kill('SIGTERM');

@@ -5,11 +5,11 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect, createServer } from 'node:tls';
-import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { eventually } from '../../test/helpers/general/eventually.ts';
 import { reservePorts } from '../../test/helpers/general/ports.ts';
 import type { ProgramOptions } from '../../test/helpers/general/program.ts';
+import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 import { makeNodeCertificate, tlsSettings } from '../../test/helpers/platform/certificates.ts';
 
 export async function writeReleasedSiblingCalls(program: ProgramOptions, target: string): Promise<void> {

@@ -6,14 +6,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { brotliCompressSync, gunzipSync } from 'node:zlib';
-import { AgentProcess, type MemberJson } from '../../test/helpers/node/agent-process.ts';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { eventually } from '../../test/helpers/general/eventually.ts';
 import { reservePorts } from '../../test/helpers/general/ports.ts';
 import { runMuster } from '../../test/helpers/general/program.ts';
 import { RELEASED_ANNOTATIONS } from '../../test/helpers/memberlist/annotations.ts';
-import { Balancer } from '../../test/helpers/transport/balancer.ts';
+import { AgentProcess, type MemberJson } from '../../test/helpers/node/agent-process.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 import { programIn } from '../../test/helpers/released/release.ts';
+import { Balancer } from '../../test/helpers/transport/balancer.ts';
 import { ApiServer } from '../../test/kubernetes/lab/api-server.ts';
 import installKubernetes from '../../test/kubernetes/lab/tools.ts';
 

@@ -5,10 +5,10 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
-import { Agents } from '../../test/helpers/node/agents.ts';
 import { eventually } from '../../test/helpers/general/eventually.ts';
 import type { ProgramOptions } from '../../test/helpers/general/program.ts';
+import { AgentProcess } from '../../test/helpers/node/agent-process.ts';
+import { Agents } from '../../test/helpers/node/agents.ts';
 
 const PATIENCE_MS = 180_000;
 const OVERRIDES = 'cluster:\n  labels: { site: zrh }\n  serviceMaintenance: "Umzug: #7"\n';

@@ -3,10 +3,10 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { AgentProcess, allHealthy } from '../../test/helpers/node/agent-process.ts';
 import { HANG_MS } from '../../test/helpers/general/patience.ts';
 import { runMuster } from '../../test/helpers/general/program.ts';
 import { RELEASED_ANNOTATION_FLAGS } from '../../test/helpers/memberlist/annotations.ts';
+import { AgentProcess, allHealthy } from '../../test/helpers/node/agent-process.ts';
 import { buildRelease, programIn } from '../../test/helpers/released/release.ts';
 import { writeReleasedCauses } from './causes.ts';
 import { writeReleasedHistory } from './history.ts';

@@ -1,11 +1,11 @@
 // The entry point of the supervisor, which runs the agent as a child process. Its bundle contains none of the agent's
 // code.
 import { isSea } from 'node:sea';
+import { withoutSecrets } from '../base/secrets.ts';
+import { rawMessageOf } from '../base/text.ts';
 import { log } from '../node/supervisor/output.ts';
 import { supervisorSettings } from '../node/supervisor/settings.ts';
 import { Supervisor } from '../node/supervisor/supervisor.ts';
-import { withoutSecrets } from '../base/secrets.ts';
-import { rawMessageOf } from '../base/text.ts';
 import { keepHeapSmall } from '../platform/process/heap.ts';
 import { boundLookups, endSoon, onStopSignal } from '../platform/process/process.ts';
 

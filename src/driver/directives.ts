@@ -10,10 +10,10 @@ import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { type Directive, supersedes } from '../store/directive.ts';
 import { DirectiveSet, type Directives } from '../store/directive-set.ts';
 import type { MemberRecord } from '../store/record.ts';
-import type { Clock } from './clock.ts';
-import type { CoreDriver } from './core-driver.ts';
 import type { RefusalReport } from '../transport/refusal-report.ts';
 import { DirectiveVerifier } from '../transport/signing/directive-verifier.ts';
+import type { Clock } from './clock.ts';
+import type { CoreDriver } from './core-driver.ts';
 
 export interface NodeDirectivesOptions {
   readonly config: EffectiveConfig;

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import type { ServiceMonitor } from '../checks/probes/service/monitor.ts';
 import type { HttpServer } from '../http/server.ts';
-import type { MusterNode } from './muster-node.ts';
 import { type EffectiveConfig, isReplica } from '../platform/config/effective.ts';
 import type { HistoryKeeper } from '../state/history/keeper.ts';
-import type { ServiceMonitor } from '../checks/probes/service/monitor.ts';
+import type { MusterNode } from './muster-node.ts';
 
 /**
  * The part of `drainTimeout` that is reserved for the last steps: up to half a second for running gRPC calls, and one

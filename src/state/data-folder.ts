@@ -3,10 +3,10 @@ import { access, constants, mkdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { rawMessageOf } from '../base/text.ts';
-import { SNAPSHOT_FILE } from './snapshot/snapshot.ts';
 import { type EffectiveConfig, isReplica } from '../platform/config/effective.ts';
 import type { Environment } from '../platform/config/layer.ts';
 import { OWNER_ALL } from '../platform/files/owner.ts';
+import { SNAPSHOT_FILE } from './snapshot/snapshot.ts';
 
 /**
  * Returns the default data folder of an agent, in the user's state folder (XDG Base Directory Specification). It is

@@ -4,13 +4,13 @@ import { type Finding, problem, warning } from '../../base/finding.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import { RENEWED_CERTIFICATE_PATH, RENEWED_CERTIFICATES_JSON } from '../../directives/renewed-certificate.ts';
 import { createMetrics } from '../../metrics/metrics.ts';
-import { readKeptCertificate } from '../../state/renewed-certificate/kept.ts';
-import { MeshTls } from '../../transport/tls/mesh-tls.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { createLogger } from '../../platform/observability/logger.ts';
 import { nameConstraintWarnings } from '../../platform/security/certificate.ts';
 import type { NodeAccess } from '../../remote/node-access.ts';
 import { requestJson } from '../../remote/request.ts';
+import { readKeptCertificate } from '../../state/renewed-certificate/kept.ts';
+import { MeshTls } from '../../transport/tls/mesh-tls.ts';
 
 /**
  * Loads the gossip certificate as an agent does. That includes its renewed certificate (from `muster renew`), which

@@ -1,8 +1,8 @@
 import { type Finding, problem } from '../../base/finding.ts';
 import { asLines, visible } from '../../base/text.ts';
 import { readmission } from '../../directives/revocation.ts';
-import { replacement } from '../../transport/tls/refusals.ts';
 import { styled } from '../../platform/observability/colors.ts';
+import { replacement } from '../../transport/tls/refusals.ts';
 
 /** The checks that are about one thing, unlike those of peers or pods, which have a finding for each. */
 const OF_ONE_THING: ReadonlySet<string> = new Set(['agent', 'certificate', 'service']);

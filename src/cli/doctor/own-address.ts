@@ -1,10 +1,10 @@
 import { millis } from '../../base/brands.ts';
 import { type Finding, warning } from '../../base/finding.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { parseHostPort } from '../../platform/net/address.ts';
 import { GrpcConnection } from '../../transport/grpc/connection.ts';
 import { isOfOtherServer } from '../../transport/socket/causes.ts';
 import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
-import type { EffectiveConfig } from '../../platform/config/effective.ts';
-import { parseHostPort } from '../../platform/net/address.ts';
 
 const CONNECT_TIMEOUT = millis(3_000);
 

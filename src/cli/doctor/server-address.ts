@@ -5,8 +5,8 @@
 import { open } from 'node:fs/promises';
 import { endianness } from 'node:os';
 import ipaddr from 'ipaddr.js';
-import { probeService } from '../../checks/probes/service/probe.ts';
 import { type Finding, warning } from '../../base/finding.ts';
+import { probeService } from '../../checks/probes/service/probe.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { checkedAddress } from '../../platform/config/self-check.ts';
 import { formatHostPort, isLoopback, isUnspecified } from '../../platform/net/address.ts';

@@ -3,10 +3,10 @@
  * invalid when the cluster's signing key is rotated.
  */
 import { dirname } from 'node:path';
-import { isTokenInvalid, readToken, type Token } from '../../checks/probes/api-server/probe.ts';
 import { type Finding, problem, warning } from '../../base/finding.ts';
 import { isRecord, parseJson } from '../../base/json.ts';
 import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
+import { isTokenInvalid, readToken, type Token } from '../../checks/probes/api-server/probe.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { readSmallFile } from '../../platform/files/read.ts';
 import { SERVICE_ACCOUNT } from '../../platform/kubernetes/access.ts';

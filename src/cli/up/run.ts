@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runAgent } from '../../node/agent.ts';
-import { defaultDataFolder } from '../../state/data-folder.ts';
 import { hasAuthServer, loadAuthConfig } from '../../platform/config/auth.ts';
 import type { Draft } from '../../platform/config/draft.ts';
 import { WAIT_VARIABLE } from '../../platform/config/layer.ts';
@@ -11,6 +10,7 @@ import type { Tracing } from '../../platform/observability/tracing.ts';
 import { configInput } from '../../platform/process/config-input.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { misconfigured } from '../../platform/process/life-cycle.ts';
+import { defaultDataFolder } from '../../state/data-folder.ts';
 import { AuthServerProcess } from './auth-server.ts';
 
 /**

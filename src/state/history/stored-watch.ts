@@ -3,9 +3,9 @@ import * as z from 'zod';
 import { isLine } from '../../base/metadata.ts';
 import { USUAL_OUTCOMES } from '../../memberlist/services/urls/findings.ts';
 import { MAX_KNOWN_URLS, type StoredWatch } from '../../memberlist/services/urls/watch-memory.ts';
-import { validEntries } from '../snapshot/snapshot.ts';
 import { CERTIFICATE_STATES, CHAIN_STATES } from '../../platform/net/public-certificate.ts';
 import { URL_OUTCOMES } from '../../platform/net/url-probe.ts';
+import { validEntries } from '../snapshot/snapshot.ts';
 
 const MAX_TEXT_LENGTH = 2_048;
 

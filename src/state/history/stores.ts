@@ -1,10 +1,10 @@
 /** The two stores for the history of outages: a file in the data folder, and a key of the state Secret. */
 import { join } from 'node:path';
-import { readHistoryEntry } from '../snapshot/history-entry.ts';
-import { setAside } from '../snapshot/snapshot.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import { readBytes } from '../../platform/files/read-bytes.ts';
 import { writeWhole } from '../../platform/files/write.ts';
+import { readHistoryEntry } from '../snapshot/history-entry.ts';
+import { setAside } from '../snapshot/snapshot.ts';
 import type { HistoryReading } from './stored-history.ts';
 
 const MAX_FILE_BYTES = 1 << 20;

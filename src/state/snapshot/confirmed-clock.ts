@@ -1,8 +1,8 @@
 import { HOUR_MS } from '../../base/duration.ts';
+import type { Clock } from '../../driver/clock.ts';
 import type { GossipConfig } from '../../gossip/contract/config.ts';
 import type { MemberView } from '../../gossip/contract/view.ts';
 import { RENEW_AFTER_MS } from '../../gossip/members/own-record.ts';
-import type { Clock } from '../../driver/clock.ts';
 
 /** How far the wall clock may move against the monotonic clock before it needs a new confirmation. */
 const MAX_DRIFT_MS = HOUR_MS;

@@ -3,9 +3,9 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { listen } from '../../helpers/sign-in/auth-servers.ts';
 import { PASSWORD, startMesh } from '../../helpers/sign-in/cluster-mesh.ts';
 

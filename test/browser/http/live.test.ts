@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { untilMeshReady } from '../../helpers/sign-in/ready-mesh.ts';
 
 let browser: TestBrowser;

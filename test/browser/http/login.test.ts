@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { type Look, TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { startNginx } from '../../helpers/http/web-proxies.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { startAppWithSources } from '../../helpers/sign-in/auth-app.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { READ_TOKEN, setUpSecured } from '../../unit/http/secured.ts';

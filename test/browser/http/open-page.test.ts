@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { nodeId, unixMillis } from '../../../src/base/brands.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { MEMBERLIST, member } from '../../unit/http/fixture.ts';
 import { Stage } from '../lab/stage.ts';
 

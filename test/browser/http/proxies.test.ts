@@ -3,13 +3,13 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { withServer } from '../../helpers/general/http-server.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { TestBrowser, type TestPage } from '../../helpers/http/browser.ts';
 import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
 import { startListener, startNginx } from '../../helpers/http/web-proxies.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { startIdentityProvider } from '../../helpers/sign-in/identity-provider.ts';
 
 const run = promisify(execFile);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
-import { startHaproxy } from '../../helpers/transport/haproxy.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { selfSigned } from '../../helpers/platform/certificates.ts';
+import { startHaproxy } from '../../helpers/transport/haproxy.ts';
 
 test("readers' port: one login through a TLS proxy holds at two pods, and the page outlasts its pod", {
   tags: 'full',

@@ -4,12 +4,12 @@ import { rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
 import { startNginx } from '../../helpers/http/web-proxies.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 import { listen } from '../../helpers/sign-in/auth-servers.ts';
 
 const WATCH = '/api/v1alpha1/services?watch=true&prefer=role=primary';

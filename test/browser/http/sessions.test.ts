@@ -3,9 +3,9 @@ import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vi
 import { randomSecret } from '../../../src/sign-in/auth/browser/cookie-secret.ts';
 import { IdentitySources } from '../../../src/sign-in/auth/identity/identity.ts';
 import { UsersFileSource } from '../../../src/sign-in/auth/identity/users-file.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { TestBrowser, TestPage } from '../../helpers/http/browser.ts';
 import { startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { startAuthApp, usersOf } from '../../helpers/sign-in/auth-app.ts';
 import { MEMBERLIST, member, setUp } from '../../unit/http/fixture.ts';
 import { READ_TOKEN, setUpSecured, WRITE_TOKEN } from '../../unit/http/secured.ts';

@@ -1,14 +1,14 @@
 import { rm, writeFile } from 'node:fs/promises';
 import type { Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, type TestContext, test } from 'vitest';
-import { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { TOKENS, writeTokens } from '../../helpers/http/readers-port.ts';
 import { startNginx } from '../../helpers/http/web-proxies.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { buildRelease, lastRelease, lastVersion, programOf, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 
 const NOTICE = 'This page is out of date: its script has not loaded.';

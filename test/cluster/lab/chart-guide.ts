@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import type { Step } from '../../helpers/general/procedure.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
 import { startIdentityProvider } from '../../helpers/sign-in/identity-provider.ts';

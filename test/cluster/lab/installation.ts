@@ -1,5 +1,5 @@
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { codeBlock } from './manual.ts';
 import { Node } from './node.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';

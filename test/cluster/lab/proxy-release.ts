@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
+import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { LAPTOP_ADDRESS, Node } from './node.ts';
 import { DEADLINE_MS, Terminal } from './terminal.ts';
 import { WebServer } from './web-server.ts';

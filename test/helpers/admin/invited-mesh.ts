@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
-import { AgentProcess } from '../node/agent-process.ts';
 import { reservePorts } from '../general/ports.ts';
 import { type ProgramOptions, runMuster } from '../general/program.ts';
+import { AgentProcess } from '../node/agent-process.ts';
 
 /** Runs a command that must succeed, and returns its output. */
 export async function outputOf(args: readonly string[], program: ProgramOptions = {}): Promise<string> {

@@ -1,10 +1,10 @@
 import { createServer } from 'node:http';
 import { expect } from 'vitest';
 import { SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
-import type { AgentProcess } from '../node/agent-process.ts';
-import { listen } from '../node/api-monitor.ts';
 import { START_MS } from '../general/patience.ts';
 import { type ProgramOptions, runMuster } from '../general/program.ts';
+import type { AgentProcess } from '../node/agent-process.ts';
+import { listen } from '../node/api-monitor.ts';
 import { InvitedMesh } from './invited-mesh.ts';
 
 export const PATIENTLY = { timeout: START_MS, interval: 100 };

@@ -1,7 +1,7 @@
 import { expect, type TestContext } from 'vitest';
+import { reservePorts } from '../general/ports.ts';
 import { type AgentProcess, allHealthy, type MemberJson } from '../node/agent-process.ts';
 import type { Agents } from '../node/agents.ts';
-import { reservePorts } from '../general/ports.ts';
 import { Balancer } from '../transport/balancer.ts';
 
 /** More than the 30 s after which a replica publishes its settings again. */

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Agents } from '../node/agents.ts';
 import { eventually } from '../general/eventually.ts';
 import { reservePorts } from '../general/ports.ts';
+import type { Agents } from '../node/agents.ts';
 
 export const TOKENS = { apps: 'a1'.repeat(32), people: 'b2'.repeat(32) };
 

@@ -1,8 +1,8 @@
 import { expect, type TestContext } from 'vitest';
-import { agentsOf } from '../node/agents.ts';
-import { expectSurvival } from '../node/survival.ts';
 import { eventually } from '../general/eventually.ts';
 import { HANG_MS } from '../general/patience.ts';
+import { agentsOf } from '../node/agents.ts';
+import { expectSurvival } from '../node/survival.ts';
 import { Crowd } from './crowd.ts';
 
 export interface CrowdSize {

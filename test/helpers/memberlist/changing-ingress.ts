@@ -1,9 +1,9 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { listen } from '../node/api-monitor.ts';
 import { reservePorts } from '../general/ports.ts';
 import { startListener } from '../http/web-proxies.ts';
+import { listen } from '../node/api-monitor.ts';
 import { type Issued, makeCa, makeCertificate } from '../platform/certificates.ts';
 
 /** What nginx can do in place of passing a request on. */

@@ -4,11 +4,11 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
+import { eventually } from '../general/eventually.ts';
+import { START_MS } from '../general/patience.ts';
 import type { AgentProcess } from '../node/agent-process.ts';
 import { agentsOf } from '../node/agents.ts';
 import type { SidecarMesh } from '../node/sidecar-mesh.ts';
-import { eventually } from '../general/eventually.ts';
-import { START_MS } from '../general/patience.ts';
 
 /** With `error` and `hang` the server fails, in the pod and at its URL. A `lost` site sends nothing at all. */
 export type Trouble = 'none' | 'error' | 'hang' | 'ingress' | 'lost' | 'maintenance';

@@ -1,5 +1,5 @@
-import { judgedListOf } from '../../../src/node/ports/memberlist.ts';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
+import { judgedListOf } from '../../../src/node/ports/memberlist.ts';
 import { configOf } from '../../unit/platform/config/inputs.ts';
 
 /** The list that an agent without a service would give the readers of this node. The node must not have started. */

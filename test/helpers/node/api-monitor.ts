@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import { pino } from 'pino';
 import { onTestFinished } from 'vitest';
-import { ApiServerMonitor, type MonitorOptions } from '../../../src/checks/probes/api-server/monitor.ts';
 import { unixMillis } from '../../../src/base/brands.ts';
 import type { ClusterObservations } from '../../../src/base/metadata.ts';
+import { ApiServerMonitor, type MonitorOptions } from '../../../src/checks/probes/api-server/monitor.ts';
 import { eventually } from '../general/eventually.ts';
 
 /** How long a test waits for a status: several checks of a real agent, on a busy machine. */

@@ -1,12 +1,12 @@
 import { hostname } from 'node:os';
-import { createMetrics, type Metrics } from '../../../src/metrics/metrics.ts';
 import type { Clock } from '../../../src/driver/clock.ts';
+import { createMetrics, type Metrics } from '../../../src/metrics/metrics.ts';
 import { MusterNode } from '../../../src/node/muster-node.ts';
-import type { Dns } from '../../../src/transport/socket/resolver.ts';
 import type { FlagValues } from '../../../src/platform/config/layer.ts';
 import { loadConfig } from '../../../src/platform/config/load.ts';
 import { formatProblem } from '../../../src/platform/config/problem.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
+import type { Dns } from '../../../src/transport/socket/resolver.ts';
 
 interface LocalNodeOptions {
   readonly id: string;

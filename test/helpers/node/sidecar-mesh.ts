@@ -5,9 +5,9 @@ import { createInterface } from 'node:readline';
 import type { TestContext } from 'vitest';
 import { eventually } from '../general/eventually.ts';
 import { reservePorts } from '../general/ports.ts';
-import { Balancer } from '../transport/balancer.ts';
 import { tlsSettings } from '../platform/certificates.ts';
 import { programOf } from '../released/release.ts';
+import { Balancer } from '../transport/balancer.ts';
 import { AgentProcess, MEMBERLIST, type MemberJson } from './agent-process.ts';
 import { type Agents, agentsOf } from './agents.ts';
 

@@ -8,10 +8,10 @@ import { parse } from 'yaml';
 import type { Certificate } from '../../../src/http/middleware/certificate.ts';
 import { nameFor } from '../../../src/sign-in/auth/sessions/sign-in.ts';
 import { signTicket } from '../../../src/sign-in/gateway/tunnel/ticket.ts';
-import { allHealthy, MEMBERLIST, type MemberJson } from '../node/agent-process.ts';
 import { eventually } from '../general/eventually.ts';
 import { reservePorts } from '../general/ports.ts';
 import { type ProgramOptions, runMuster } from '../general/program.ts';
+import { allHealthy, MEMBERLIST, type MemberJson } from '../node/agent-process.ts';
 import { withSavedCertificates } from '../released/saved-certificates.ts';
 import { AuthProcess } from './auth-process.ts';
 

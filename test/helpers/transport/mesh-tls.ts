@@ -1,9 +1,9 @@
 import { nodeId, type UnixMillis, unixMillis } from '../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../src/base/node-identity.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
-import { MeshTls } from '../../../src/transport/tls/mesh-tls.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
 import type { Directives } from '../../../src/store/directive-set.ts';
+import { MeshTls } from '../../../src/transport/tls/mesh-tls.ts';
 import type { Issued } from '../platform/certificates.ts';
 
 interface MeshTlsOptions {

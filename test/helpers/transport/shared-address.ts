@@ -4,8 +4,8 @@ import { millis } from '../../../src/base/brands.ts';
 import { callTimeout } from '../../../src/gossip/contract/config.ts';
 import { ClientPool } from '../../../src/transport/grpc/client-pool.ts';
 import { gossipService } from '../../../src/transport/grpc/service.ts';
-import { AgentProcess } from '../node/agent-process.ts';
 import { endProcess, type ProgramOptions } from '../general/program.ts';
+import { AgentProcess } from '../node/agent-process.ts';
 import { type Issued, makeCa, makeNodeCertificate, tlsSettings } from '../platform/certificates.ts';
 import { openMeshTls } from './mesh-tls.ts';
 

@@ -1,8 +1,8 @@
 import { createServer } from 'node:https';
 import { pino } from 'pino';
 import { describe, expect, it } from 'vitest';
-import { AUTHORITY_TOO_LARGE } from '../../../src/checks/probes/api-server/authority.ts';
 import { isApiMessage } from '../../../src/base/metadata.ts';
+import { AUTHORITY_TOO_LARGE } from '../../../src/checks/probes/api-server/authority.ts';
 import { entriesOf } from '../../../src/cli/kubeconfig/entries.ts';
 import { OwnMetadata } from '../../../src/driver/own-metadata.ts';
 import { listen, monitor } from '../../helpers/node/api-monitor.ts';

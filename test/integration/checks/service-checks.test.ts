@@ -9,9 +9,9 @@ import { fromJSON } from '@grpc/proto-loader';
 import protobuf from 'protobufjs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { probeService } from '../../../src/checks/probes/service/probe.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { freeze } from '../../helpers/general/fake-time.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 
 const READY = { status: 'READY', message: '' };

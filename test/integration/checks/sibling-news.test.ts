@@ -4,8 +4,8 @@ import { createServer } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { MAX_ID_BYTES, nodeId } from '../../../src/base/brands.ts';
 import { callSibling, SIBLING_PROTOCOL, serveSibling } from '../../../src/transport/alpn/sibling.ts';
-import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
+import { openMeshTls } from '../../helpers/transport/mesh-tls.ts';
 
 test('sibling calls: news arrives only if it can be the id of a member', async () => {
   const ca = await makeCa();

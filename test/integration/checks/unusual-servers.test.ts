@@ -8,8 +8,8 @@ import { probeService } from '../../../src/checks/probes/service/probe.ts';
 import { sendRequest } from '../../../src/platform/net/http-client.ts';
 import { requestPublicUrl } from '../../../src/platform/net/public-url.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 

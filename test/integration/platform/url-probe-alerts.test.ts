@@ -4,8 +4,8 @@ import { createServer as createTcpServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { findingOf, type Usual } from '../../../src/memberlist/services/urls/findings.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { makeCertificate } from '../../helpers/platform/certificates.ts';
 import { useProxyVariables } from '../../helpers/platform/proxy-variables.ts';
 

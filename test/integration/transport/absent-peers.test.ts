@@ -6,8 +6,8 @@ import { startNode, type TestNode, untilAllList } from '../../helpers/directives
 import { PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
-import { Balancer } from '../../helpers/transport/balancer.ts';
 import { MetricsText } from '../../helpers/platform/metrics-text.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 
 const author = new PolicyAuthor();
 const keys = [author];

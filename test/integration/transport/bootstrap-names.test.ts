@@ -4,10 +4,10 @@ import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { MusterNode } from '../../../src/node/muster-node.ts';
 import type { Dns } from '../../../src/transport/socket/resolver.ts';
-import type { LogLine } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import type { LogLine } from '../../helpers/node/agent-process.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
 
 const SERVICE = 'dns+srv://_gossip._tcp.test';

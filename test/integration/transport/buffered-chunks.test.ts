@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
+import { judgeFirstBytes } from '../../../src/platform/net/first-bytes.ts';
 import { GrpcConnection } from '../../../src/transport/grpc/connection.ts';
 import type { ProvenPeer } from '../../../src/transport/socket/peer-socket.ts';
-import { judgeFirstBytes } from '../../../src/platform/net/first-bytes.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { FRAME, frame, PREFACE, settings } from '../../helpers/transport/guard/frames.ts';
 
 /** A GOAWAY frame with PROTOCOL_ERROR, which destroys a session at once. */

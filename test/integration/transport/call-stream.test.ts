@@ -32,8 +32,8 @@ import { eventually } from '../../helpers/general/eventually.ts';
 import { freeze } from '../../helpers/general/fake-time.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
-import { FRAME, frame, settings } from '../../helpers/transport/guard/frames.ts';
 import { localNode } from '../../helpers/node/local-node.ts';
+import { FRAME, frame, settings } from '../../helpers/transport/guard/frames.ts';
 
 const { sendHeartbeat, sendDiff, probe } = gossipService({ bytes: () => undefined, delta: () => undefined });
 /** The deadline of calls. Tests that need it to pass move a frozen clock. */

@@ -5,9 +5,9 @@ import { Client, compressionAlgorithms, credentials, Metadata, status } from '@g
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest';
 import { TRANSPORT_MESSAGE_BYTES } from '../../../src/transport/grpc/options.ts';
 import { asIs } from '../../../src/transport/grpc/service.ts';
+import { eventually } from '../../helpers/general/eventually.ts';
 import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { Agents, agentsOf } from '../../helpers/node/agents.ts';
-import { eventually } from '../../helpers/general/eventually.ts';
 import {
   callHeaders,
   END_HEADERS,

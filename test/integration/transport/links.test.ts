@@ -2,15 +2,15 @@ import type { Socket } from 'node:net';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { nodeId } from '../../../src/base/brands.ts';
 import { DemoNetwork } from '../../../src/cli/demo/network.ts';
-import { GrpcConnection } from '../../../src/transport/grpc/connection.ts';
-import { gossipService } from '../../../src/transport/grpc/service.ts';
 import { parseHostPort } from '../../../src/platform/net/address.ts';
 import { outboundAddress } from '../../../src/store/outbound-address.ts';
 import { MemberRecord } from '../../../src/store/record.ts';
+import { GrpcConnection } from '../../../src/transport/grpc/connection.ts';
+import { gossipService } from '../../../src/transport/grpc/service.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { type Issued, makeCa } from '../../helpers/platform/certificates.ts';
 import { meshCa, startMember, startRelay, until } from '../../helpers/transport/link-ends.ts';
 import { certificateOf, MESH, sourcesOf } from '../../helpers/transport/linked-nodes.ts';
-import { type Issued, makeCa } from '../../helpers/platform/certificates.ts';
 
 const { probe, sendDiff } = gossipService({ bytes: () => undefined, delta: () => undefined });
 const DAY_MS = 86_400_000;

@@ -3,10 +3,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { makeCa } from '../../helpers/platform/certificates.ts';
 import { ApiServer } from '../lab/api-server.ts';
 

@@ -1,12 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { TestBrowser } from '../../helpers/http/browser.ts';
 import { TOKENS, writeTokens } from '../../helpers/http/readers-port.ts';
 import { startListener } from '../../helpers/http/web-proxies.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { Laptop } from '../lab/laptop.ts';
 

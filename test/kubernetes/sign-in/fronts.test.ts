@@ -14,9 +14,9 @@ import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
-import { type Haproxy, startHaproxy } from '../../helpers/transport/haproxy.ts';
 import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
+import { type Haproxy, startHaproxy } from '../../helpers/transport/haproxy.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { prepareForAuthServer } from '../lab/documented.ts';
 

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { beforeAll, expect, test } from 'vitest';
-import { decodeHistory } from '../../../src/state/history/stored-history.ts';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { OUTAGES_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
+import { decodeHistory } from '../../../src/state/history/stored-history.ts';
 import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { buildRelease, lastRelease, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';

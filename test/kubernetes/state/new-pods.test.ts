@@ -1,10 +1,10 @@
 import { rename } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/base/duration.ts';
-import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';

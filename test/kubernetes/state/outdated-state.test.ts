@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
 import { SidecarMesh } from './sidecar-mesh.ts';

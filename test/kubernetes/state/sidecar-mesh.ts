@@ -4,12 +4,12 @@ import type { AddressInfo } from 'node:net';
 import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { type Finished, runMuster } from '../../helpers/general/program.ts';
-import { Balancer } from '../../helpers/transport/balancer.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { programOf } from '../../helpers/released/release.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
 import { StoredSecret } from './stored-secret.ts';
 

@@ -7,10 +7,10 @@ import { KubernetesClient } from '../../../src/platform/kubernetes/client.ts';
 import { findAccess } from '../../../src/platform/kubernetes/find-access.ts';
 import { MESH_ANNOTATION, type Profile } from '../../../src/sync/cluster-profiles/profile.ts';
 import { ProfileStore } from '../../../src/sync/cluster-profiles/profile-store.ts';
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { exitOf, startMuster } from '../../helpers/general/program.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { describeSecretSync } from '../lab/secret-sync-cases.ts';
 

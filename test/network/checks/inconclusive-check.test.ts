@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { BYPASSED_PATH, CACHED_PATH } from '../lab/nginx-ingress.ts';
 import { type BothBehindNginx, bothBehindNginx, doctorAt } from '../lab/nginx-sites.ts';

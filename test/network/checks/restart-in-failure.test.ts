@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { nginxSites, PUBLIC_CHECK } from '../lab/nginx-sites.ts';
 import { type SitePod, stopPods } from '../lab/site.ts';
 import { WATCH_MS } from '../lab/site-reader.ts';

@@ -4,8 +4,8 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const [, ROLE] = /`(vault write .*?)`/.exec(readFileSync('docs/operate/certificates.md', 'utf8')) ?? [];
 /** OpenSSL plays cert-manager, whose request for the guide's Certificate has a P-256 key, a URI and no subject. */

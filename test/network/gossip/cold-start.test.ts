@@ -1,9 +1,9 @@
 // @module-tag alone
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { idsOf, labOf } from '../lab/lab.ts';
 
 const NODES = 30;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { idsOf, type Lab, labOf } from '../lab/lab.ts';
 import { AFTERMATH_MS, keepUp, lasting, times } from '../lab/lengths.ts';
 import type { Host } from '../lab/network.ts';

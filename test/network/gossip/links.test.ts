@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { idsOf, labOf } from '../lab/lab.ts';
 import { keepUp, lasting } from '../lab/lengths.ts';
 import { NOT_HEALTHY } from '../lab/record.ts';

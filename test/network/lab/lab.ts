@@ -1,7 +1,7 @@
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { Agents } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { Agents } from '../../helpers/node/agents.ts';
 import { GOSSIP_PORT, type Host, Network } from './network.ts';
 import { MeshRecord, type Shown } from './record.ts';
 import { Relay } from './relay.ts';

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { DAY_MS } from '../../../src/base/duration.ts';
 import { MEMBERS_PATH } from '../../../src/memberlist/json/paths.ts';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import type { BothBehindNginx } from './nginx-sites.ts';
 import type { SitePod } from './site.ts';
 

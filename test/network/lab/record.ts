@@ -1,6 +1,6 @@
+import type { Sighting, ViewRecorder } from '../../helpers/gossip/view-recorder.ts';
 import type { AgentProcess, LogLine } from '../../helpers/node/agent-process.ts';
 import type { Agents } from '../../helpers/node/agents.ts';
-import type { Sighting, ViewRecorder } from '../../helpers/gossip/view-recorder.ts';
 
 export type Shown = Sighting['state'];
 

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { EVENTS_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT, OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
-import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import type { SitePod } from './site.ts';
 
 export async function curl({ agent }: SitePod, path: string): Promise<unknown> {

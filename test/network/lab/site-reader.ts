@@ -4,10 +4,10 @@ import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
-import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import type { SitePod } from './site.ts';
 
 export const BOTH_HEALTHY = 'primary, standby';

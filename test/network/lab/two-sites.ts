@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
-import { Balancer } from '../../helpers/transport/balancer.ts';
 import { makeNodeCertificate, selfSigned } from '../../helpers/platform/certificates.ts';
 import { programOf } from '../../helpers/released/release.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 import { run } from './command.ts';
 import { type Lab, type Lifetime, labOf } from './lab.ts';
 import { GOSSIP_PORT, type Host } from './network.ts';

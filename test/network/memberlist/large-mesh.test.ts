@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
+import { MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { untilRequested } from '../lab/default-sites.ts';
 import { keepUp } from '../lab/lengths.ts';
 import { labWithNames, type NginxSite, startBehindNginx } from '../lab/nginx-sites.ts';

@@ -5,9 +5,9 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { listen } from '../../helpers/node/api-monitor.ts';
-import { HANG_MS } from '../../helpers/general/patience.ts';
 
 const NAME_SERVER = '127.53.0.87';
 const MOUNT = 'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/hosts" /etc/hosts && exec "$@"';

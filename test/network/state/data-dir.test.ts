@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { labOf } from '../lab/lab.ts';
 import { SmallDisk } from '../lab/small-disk.ts';
 

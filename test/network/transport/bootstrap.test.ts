@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
 import { DnsServer } from '../lab/dns.ts';
 import { idsOf, labOf } from '../lab/lab.ts';
 import { keepUp } from '../lab/lengths.ts';

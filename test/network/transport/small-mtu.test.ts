@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type * as client from '../../../src/client/index.ts';
 import { SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { buildRelease, lastRelease, programIn } from '../../helpers/released/release.ts';
 import { run } from '../lab/command.ts';
 import { GOSSIP_PORT } from '../lab/network.ts';

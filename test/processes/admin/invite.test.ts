@@ -7,7 +7,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { inviteCluster } from '../../../src/admin/invitation/invite.ts';
 import { parseInviteFlags } from '../../../src/cli/invite/flags.ts';
 import { invokedAt } from '../../helpers/admin/recording-invocation.ts';
-import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { musterThere, Terminal } from '../../helpers/cli/terminal.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
@@ -15,6 +14,7 @@ import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { runMuster, startMuster } from '../../helpers/general/program.ts';
 import { kubeconfigFor } from '../../helpers/general/server-process.ts';
+import { AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { FakeCluster } from '../../helpers/sign-in/fake-cluster.ts';
 
 const run = promisify(execFile);

@@ -5,10 +5,10 @@ import { pipeline } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
 import { idsAt, PATIENTLY, servingMesh } from '../../helpers/admin/serving-mesh.ts';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { onTerminal } from '../../helpers/cli/terminal.ts';
 import { exitOf, runMuster, startMuster } from '../../helpers/general/program.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 type Admin = Awaited<ReturnType<typeof servingMesh>>['admin'];
 

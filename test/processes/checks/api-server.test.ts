@@ -5,13 +5,13 @@ import { createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openAuthority } from '../../../src/checks/probes/api-server/open.ts';
 import { isCertificates } from '../../../src/base/metadata.ts';
+import { openAuthority } from '../../../src/checks/probes/api-server/open.ts';
 import { createMetrics } from '../../../src/metrics/metrics.ts';
+import { HANG_MS } from '../../helpers/general/patience.ts';
 import type { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
 import { CHECKED_MS, listen, monitor } from '../../helpers/node/api-monitor.ts';
-import { HANG_MS } from '../../helpers/general/patience.ts';
 import { selfSigned } from '../../helpers/platform/certificates.ts';
 
 const answering =

@@ -4,10 +4,10 @@ import { createServer as createHttpsServer } from 'node:https';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, type TestContext, test } from 'vitest';
 import { isApiMessage } from '../../../src/base/metadata.ts';
-import { Agents, agentsOf } from '../../helpers/node/agents.ts';
-import { CHECKED_MS, listen, monitor } from '../../helpers/node/api-monitor.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { Agents, agentsOf } from '../../helpers/node/agents.ts';
+import { CHECKED_MS, listen, monitor } from '../../helpers/node/api-monitor.ts';
 import { type Issued, selfSigned } from '../../helpers/platform/certificates.ts';
 
 const TOKEN = 'token-of-the-test';

@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
 import { InvitedMesh } from '../../helpers/admin/invited-mesh.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 test("with the manual's headers, a server behind basic auth passes its check, and nothing shows the password", async () => {
   const secret = btoa('muster:secret');

@@ -1,9 +1,9 @@
 import { createServer } from 'node:https';
 import { expect, test } from 'vitest';
 import { InvitedMesh } from '../../helpers/admin/invited-mesh.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 test('a verified check at the public URL follows the ingress, and doctor reports it and the siblings', async () => {

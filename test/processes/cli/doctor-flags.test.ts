@@ -1,10 +1,10 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
 import { newUserKey } from '../../../src/platform/security/user-key.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 test('doctor: takes the id, mesh, address and checkLastKnown from an agent that has them as flags', async (context) => {
   const { url } = await listen(createServer((_request, response) => response.end()));

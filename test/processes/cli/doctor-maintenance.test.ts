@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 const MAINTENANCE = ['--service-maintenance', 'new database'];
 

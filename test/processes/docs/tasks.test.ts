@@ -6,10 +6,10 @@ import { text as textOf } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const HOST_PAGE = 'install/host.md';
 const HOST_LABELS = 'Change labels or the primary on a host';

@@ -7,11 +7,11 @@ import { nodeId, type Version } from '../../../src/base/brands.ts';
 import { directiveJson } from '../../../src/directives/json.ts';
 import { writeSnapshot } from '../../../src/state/snapshot/snapshot.ts';
 import type { Directive } from '../../../src/store/directive.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { FAST, HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 describe.concurrent('muster agent --record', () => {
   test('gives the same effects in a replay: for a node that left, one that was killed, and one that saw both', async (context) => {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
+import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const FACTOR = 4;
 const INTERVAL_MS = 2_000;

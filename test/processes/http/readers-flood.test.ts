@@ -5,12 +5,12 @@ import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { responseOf } from '../../helpers/general/http-messages.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { bearer, startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 const CONNECTIONS = 2_000;
 const MAX_REQUESTS = 200_000;

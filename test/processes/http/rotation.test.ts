@@ -3,11 +3,11 @@ import { Agent, get } from 'node:https';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { expect, test } from 'vitest';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { putLoad } from '../../helpers/http/load.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { writeCertificate } from '../../helpers/platform/certificates.ts';
 
 const OLD = 'old-0123456789abcdef';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { createClient, listServices, watchServices } from '../../../src/client/index.ts';
 import { idsAt, PATIENTLY, servingMesh } from '../../helpers/admin/serving-mesh.ts';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { textOf } from '../../unit/http/html.ts';
 
 test('cluster.prefer is reloaded, and orders every view unless a reader has a preference of their own', async () => {

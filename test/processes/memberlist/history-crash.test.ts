@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
 import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
 
 const MAX_LOSS_MS = 300_000;
 /**

@@ -8,9 +8,6 @@ import { expect, test } from 'vitest';
 import * as z from 'zod';
 import { OUTAGES_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { MEMBER, OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
-import { type AgentProcess, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { runInProcess, runOnTerminal } from '../../helpers/cli/in-process.ts';
 import { startPipe, type Webhook } from '../../helpers/docs/slack.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
@@ -22,6 +19,9 @@ import {
   startSite,
   type Trouble,
 } from '../../helpers/memberlist/failing-site.ts';
+import { type AgentProcess, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { text, textOf } from '../../unit/http/html.ts';
 
 const PAUSE_MS = 2_000;

@@ -5,12 +5,12 @@ import { describe, expect, type TestContext, test } from 'vitest';
 import type { MemberOutages } from '../../../src/memberlist/json/outage-text.ts';
 import { EVENTS_PATH, OUTAGES_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OUTAGES, USABLE_SERVICES } from '../../../src/memberlist/json/response-shapes.ts';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { Balancer } from '../../helpers/transport/balancer.ts';
 
 /** A member publishes the cause of a failure only after this time. */

@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { type AgentProcess, MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { namedAgents } from '../../helpers/node/named-agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { type AgentProcess, MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { namedAgents } from '../../helpers/node/named-agents.ts';
 import { Balancer } from '../../helpers/transport/balancer.ts';
 
 const GAUGE = 'muster_member_unreachable';

@@ -4,11 +4,11 @@ import { agentWording } from '../../../src/memberlist/events/log-wording.ts';
 import { EVENTS_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT, OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
 import { prettyLine } from '../../../src/platform/observability/pretty-log.ts';
+import { runOnTerminal } from '../../helpers/cli/in-process.ts';
+import { START_MS } from '../../helpers/general/patience.ts';
 import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
 import { SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
-import { runOnTerminal } from '../../helpers/cli/in-process.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
 
 const PATIENTLY = { timeout: START_MS, interval: 200 };
 

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import packageJson from '../../../package.json' with { type: 'json' };
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 describe.concurrent('muster agent', () => {
   test('prints one line for each configuration error and exits 2', async () => {

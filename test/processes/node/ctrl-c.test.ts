@@ -1,7 +1,7 @@
 import { describe, expect, type TestContext, test } from 'vitest';
+import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
 import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
-import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
 
 /**
  * Repeats the first SIGINT, as npm does. The kernel may merge two signals from outside, so the process sends the second

@@ -1,12 +1,12 @@
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 
 const REASON = 'Umzug nach Zürich';
 const PATIENTLY = { timeout: HANG_MS, interval: 200 };

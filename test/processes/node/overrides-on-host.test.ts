@@ -7,10 +7,10 @@ import { expect, type TestContext, test } from 'vitest';
 import * as z from 'zod';
 import { EVENTS_PATH, LOCAL_METADATA_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT } from '../../../src/memberlist/json/response-shapes.ts';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const PATIENTLY = { timeout: START_MS, interval: 200 };
 const PRIMARY = [{ id: 'eu', url: 'https://shop.example.com', labels: { role: 'primary' } }];

@@ -7,11 +7,11 @@ import { expect, type TestContext, test } from 'vitest';
 import * as z from 'zod';
 import { EVENTS_PATH } from '../../../src/memberlist/json/paths.ts';
 import { EVENT } from '../../../src/memberlist/json/response-shapes.ts';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { runInProcess } from '../../helpers/cli/in-process.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { Balancer } from '../../helpers/transport/balancer.ts';
 
 const PATIENTLY = { timeout: START_MS, interval: 200 };

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
 import { codeBlock } from '../../cluster/lab/manual.ts';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { FAST, HANG_MS } from '../../helpers/general/patience.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const COMMAND = codeBlock('operate/tuning.md', 'Gossip settings', 'sh', '--gossip-schedule');
 const FLAGS = COMMAND.trim().split(' ').slice(2);

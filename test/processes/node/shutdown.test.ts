@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { describe, expect, type TestContext, test } from 'vitest';
-import { AgentProcess, allHealthy, MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
 import { EventSourceClient } from '../../helpers/http/event-source.ts';
 import { HttpLoad } from '../../helpers/http/http-load.ts';
+import { AgentProcess, allHealthy, MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 /** A connection that stays open. */
 async function connected(address: string, { onTestFinished }: TestContext): Promise<Socket> {

@@ -1,12 +1,12 @@
 // @module-tag alone
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { lastCores } from '../../helpers/general/cores.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { measured } from '../../helpers/general/measured.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const IDS = Array.from({ length: 30 }, (_, index) => `node-${index}`);
 /** Agents that start together. */

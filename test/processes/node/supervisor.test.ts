@@ -10,10 +10,10 @@ import { DAY_MS } from '../../../src/base/duration.ts';
 import { ERROR_SCHEMA } from '../../../src/http/middleware/errors.ts';
 import { inviteBriefly } from '../../helpers/admin/invite-briefly.ts';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { isRunning } from '../../helpers/general/processes.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 
 const CHECK = ['wait', '--for', 'members>=1', '--timeout'];
 const BAD_URL = { MUSTER_SERVICE_URL: 'auth.example.com' };

@@ -8,13 +8,13 @@ import { describe, expect, onTestFinished, type TestContext, test } from 'vitest
 import { parse, stringify } from 'yaml';
 import { Profiles } from '../../../src/sign-in/login/profile/profile.ts';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { type ProgramOptions, runMuster } from '../../helpers/general/program.ts';
 import { RELEASED_ANNOTATIONS } from '../../helpers/memberlist/annotations.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { makeCertificate, tlsSettings } from '../../helpers/platform/certificates.ts';
 import { at } from '../../helpers/released/clock.ts';
 import { lastRelease } from '../../helpers/released/release.ts';

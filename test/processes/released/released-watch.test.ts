@@ -2,9 +2,9 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { START_MS } from '../../helpers/general/patience.ts';
 import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
-import { START_MS } from '../../helpers/general/patience.ts';
 import { releasesWith } from '../../helpers/released/saved-files.ts';
 
 async function watchIn(folder: string) {

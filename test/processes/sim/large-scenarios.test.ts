@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 test.for([
   ['13 MiB of steps', 'at 1s heal\n'.repeat(1_240_000), 2, /:200001: expected at most 200000 statements\n$/],

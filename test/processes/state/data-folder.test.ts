@@ -5,10 +5,10 @@ import { parse } from 'yaml';
 import { LOCAL_METADATA_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 
 const FOLDER = 'home/.local/state/muster/acme';
 const PATIENTLY = { timeout: HANG_MS };

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
 
 const PATIENTLY = { timeout: HANG_MS, interval: 100 };
 

@@ -2,9 +2,9 @@ import { mkdir, readFile, rename, symlink } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { LOCAL_METADATA_PATH } from '../../../src/memberlist/json/paths.ts';
 import { InvitedMesh } from '../../helpers/admin/invited-mesh.ts';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
 
 const NOT_STORED = /A restart may lose this change: the agent cannot store it \(\w+\)\.\n/;
 

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { EventSourceClient } from '../../helpers/http/event-source.ts';
+import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 import { AttackedMesh } from '../../helpers/transport/attacks/attacked-mesh.ts';
 import { FLOODS } from '../../helpers/transport/attacks/floods.ts';
 import { LIES } from '../../helpers/transport/attacks/lies.ts';
-import { makeCa, makeNodeCertificate } from '../../helpers/platform/certificates.ts';
 
 const PREVENTED = [...LIES, ...FLOODS].filter(({ certificatesPrevent }) => certificatesPrevent === true);
 

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { Relay } from '../../network/lab/relay.ts';
 
 /**

@@ -2,14 +2,14 @@ import { connect } from 'node:net';
 import pLimit from 'p-limit';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { encodeStep } from '../../../src/wire/encode.ts';
-import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
-import { Agents } from '../../helpers/node/agents.ts';
-import { expectMemoryBack, MEASURABLE, memoryInUse } from '../../helpers/node/measurable.ts';
-import { expectSurvival } from '../../helpers/node/survival.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import type { ViewRecorder } from '../../helpers/gossip/view-recorder.ts';
+import { type AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { Agents } from '../../helpers/node/agents.ts';
+import { expectMemoryBack, MEASURABLE, memoryInUse } from '../../helpers/node/measurable.ts';
+import { expectSurvival } from '../../helpers/node/survival.ts';
 import { HostileBytes } from '../../helpers/transport/hostile-bytes.ts';
 import { RawGossip } from '../../helpers/transport/raw-gossip.ts';
 

@@ -4,9 +4,9 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { DemoNetwork } from '../../../src/cli/demo/network.ts';
+import { FAST, HANG_MS } from '../../helpers/general/patience.ts';
 import { allHealthy, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
-import { FAST, HANG_MS } from '../../helpers/general/patience.ts';
 
 function network({ onTestFinished }: TestContext): DemoNetwork {
   const made = new DemoNetwork();

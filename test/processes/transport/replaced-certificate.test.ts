@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { FAST, HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 
 const FOUND = /^problem .*refuse.* \(certificate_replaced\)/m;
 const REFUSED = 'refuses the certificate of this agent (certificate_replaced)';

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { Terminal } from '../../helpers/cli/terminal.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-completion-'));
 const agents: AgentProcess[] = [];

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkPeerUrls, checkServiceUrl } from '../../../src/cli/doctor/service-url.ts';
 import { probeUrl } from '../../../src/platform/net/url-probe.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { startNginx } from '../../helpers/http/web-proxies.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 const address = '127.0.0.1:7946';
 const MARK = 'add_header X-Cache-Status $upstream_cache_status;';

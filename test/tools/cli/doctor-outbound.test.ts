@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { InvitedMesh, outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { startForwardProxy } from '../../helpers/platform/forward-proxy.ts';
 import { AuthProcess } from '../../helpers/sign-in/auth-process.ts';
 import { FakeCluster } from '../../helpers/sign-in/fake-cluster.ts';

@@ -3,11 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
-import { type Agents, agentsOf } from '../../helpers/node/agents.ts';
 import { FakeHub, HUB_TOKEN } from '../../helpers/cli/fake-hub.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
+import { type Agents, agentsOf } from '../../helpers/node/agents.ts';
 import installKubernetes from '../../kubernetes/lab/tools.ts';
 
 const run = promisify(execFile);

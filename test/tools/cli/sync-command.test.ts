@@ -3,7 +3,6 @@ import { delimiter, join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { stringify } from 'yaml';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { FakeAgent } from '../../helpers/cli/fake-agent.ts';
 import { FakeHub, HUB_TOKEN } from '../../helpers/cli/fake-hub.ts';
 import { musterThere, Terminal } from '../../helpers/cli/terminal.ts';
@@ -11,6 +10,7 @@ import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { exitOf, startMuster } from '../../helpers/general/program.ts';
 import { kubeconfigFor } from '../../helpers/general/server-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { EXEC_V1 } from '../../helpers/platform/credential-plugin.ts';
 import { listed } from '../../unit/cli/fixture.ts';
 

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect } from 'vitest';
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
 
 const FILES = ['examples/compose/compose.yaml', 'examples/compose/with-certificates.yaml'];
 const POLL = { timeout: START_MS, interval: 500 };

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
 import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
+import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const PATIENTLY = { timeout: 2 * START_MS, interval: 1_000 };
 /** Agents of 0.13.0 lack this series. */

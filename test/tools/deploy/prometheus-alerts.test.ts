@@ -4,9 +4,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 interface Panel {
   readonly title: string;

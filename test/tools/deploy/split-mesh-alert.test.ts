@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { Balancer } from '../../helpers/transport/balancer.ts';
 
 const PATIENTLY = { timeout: START_MS, interval: 1_000 };

@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
+import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
 import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { type Agents, agentsOf } from '../../helpers/node/agents.ts';
-import { HANG_MS, PATIENT } from '../../helpers/general/patience.ts';
 import { type Issued, makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import installKubernetes from '../../kubernetes/lab/tools.ts';
 

@@ -9,12 +9,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { BUILD_MS, CONSUMERS, Example, Examples } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { closedAddress, reservePorts } from '../../helpers/general/ports.ts';
 import { asPairs } from '../../helpers/memberlist/annotations.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
 
 const URLS = ['https://z.example.com/a?b=*&c=%20', 'http://[::1]:8080'];

@@ -5,11 +5,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, type TestContext, test } from 'vitest';
 import { codeBlock, commandsOf } from '../../cluster/lab/manual.ts';
-import type { MemberJson } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { MockCluster } from '../../helpers/docs/mock-cluster.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import type { MemberJson } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 const PAGE = 'operate/everyday.md';
 const PROGRAM = resolve('dist/src/cli/main.js');

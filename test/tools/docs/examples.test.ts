@@ -12,14 +12,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient, listServices } from '../../../src/client/index.ts';
-import type { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { Agents } from '../../helpers/node/agents.ts';
 import { BUILD_MS, CONSUMERS, type Example, Examples, exampleCommands } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { responseOf } from '../../helpers/general/http-messages.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
+import type { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { Agents } from '../../helpers/node/agents.ts';
 
 const TOKEN = 'token-of-the-examples-1';
 const FAILOVER = 'Try the servers in order';

@@ -5,8 +5,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 // These inputs come from no honest agent. test/network/docs/failover.test.ts runs the follower with real ones, and with
 // haproxy.

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { listen } from '../../helpers/node/api-monitor.ts';
 import { responseOf } from '../../helpers/general/http-messages.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
 
 const PASSING = [200, 302, 401, 404, 500, 501];
 const FAILING = [502, 503, 504, undefined];

@@ -5,12 +5,12 @@ import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { startPrometheus } from '../../helpers/deploy/prometheus.ts';
 import { startWebhook } from '../../helpers/docs/slack.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 
 /** MusterNodeDown, which is the slowest of these alerts, fires after two minutes. */
 const PATIENTLY = { timeout: 150_000 + START_MS, interval: 1_000 };

@@ -2,12 +2,12 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { describe, expect, type TestContext, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { startPipe, type Webhook } from '../../helpers/docs/slack.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 
 /** Another cluster may see a failure before its member has published the cause. */
 const CAUSE = '(?:its server |its agent did not confirm that its server works)';

@@ -9,13 +9,13 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { documentText } from '../../../src/cli/terminal/document.ts';
 import { outputOf } from '../../helpers/admin/invited-mesh.ts';
-import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
-import { Agents } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { SEED } from '../../helpers/general/seed.ts';
 import { EventSourceClient } from '../../helpers/http/event-source.ts';
+import { type AgentProcess, allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
+import { Agents } from '../../helpers/node/agents.ts';
 import { AWKWARD_LABELS, AWKWARD_TEXTS, awkwardText } from '../../helpers/platform/awkward-texts.ts';
 import { buildPrograms, CLIENTS, PARSERS, type Programs, TOKEN } from './programs/build.ts';
 

@@ -2,14 +2,14 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { listen } from '../../helpers/node/api-monitor.ts';
-import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 import { BUILD_MS, CONSUMERS, Examples } from '../../helpers/docs/examples.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
 import { runMuster, startMuster } from '../../helpers/general/program.ts';
 import { bearer, startWithReaders, TOKENS } from '../../helpers/http/readers-port.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { listen } from '../../helpers/node/api-monitor.ts';
+import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 import { Balancer } from '../../helpers/transport/balancer.ts';
 
 const order = async (origin: string) => {

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, type TestContext, test } from 'vitest';
 import { MEMBERS_PATH, OUTAGES_PATH } from '../../../src/memberlist/json/paths.ts';
-import { type AgentProcess, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { PATIENT, START_MS } from '../../helpers/general/patience.ts';
 import { runMuster } from '../../helpers/general/program.ts';
 import { LEAF, LOOPBACK, ROOT_CA, startIngress } from '../../helpers/memberlist/changing-ingress.ts';
+import { type AgentProcess, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 // What the replies of a real nginx mean to a real agent. Nobody reads its list of services.

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
-import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { appIn, deathsSeenBy } from '../../helpers/gossip/replicas.ts';
+import { allHealthy, MEMBERLIST, type MemberJson } from '../../helpers/node/agent-process.ts';
+import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { buildRelease, lastRelease, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 
 // test/unit/sim/run/sidecars.test.ts has the time limits. Here the times are only annotated.

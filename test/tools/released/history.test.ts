@@ -5,14 +5,14 @@ import { expect, test } from 'vitest';
 import { SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
 import { USABLE_SERVICES } from '../../../src/memberlist/json/response-shapes.ts';
 import { MIN_RECOVERY_MS, type Timeline } from '../../../src/memberlist/outages/timeline.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { historyOf } from '../../helpers/node/history-restarts.ts';
-import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
-import { Balancer } from '../../helpers/transport/balancer.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
+import { historyOf } from '../../helpers/node/history-restarts.ts';
+import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
+import { Balancer } from '../../helpers/transport/balancer.ts';
 
 /** On a busy machine an outage may last until the member publishes this cause, which rightly replaces any other. */
 const PUBLISHED = 'its server returned 503';

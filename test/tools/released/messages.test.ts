@@ -4,12 +4,12 @@ import { DIRECTIVES_PATH, HELD_DIRECTIVES } from '../../../src/directives/api.ts
 import { directiveJson } from '../../../src/directives/json.ts';
 import * as reader from '../../../src/wire/decode.ts';
 import * as writer from '../../../src/wire/encode.ts';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { DAY_MS, TestAuthority } from '../../helpers/directives/renewed-certificates.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { tlsSettings } from '../../helpers/platform/certificates.ts';
 import { buildRelease, lastRelease, mixedBuilds, programOf, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 import { type Codec, testEdgeMessages } from '../../helpers/wire/edge-messages.ts';

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { DIRECTIVES_PATH } from '../../../src/directives/api.ts';
 import { directiveJson } from '../../../src/directives/json.ts';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { MESH, PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 import { DAY_MS, endOf, renewal, TestAuthority } from '../../helpers/directives/renewed-certificates.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { type ProgramOptions, runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { type Issued, tlsSettings } from '../../helpers/platform/certificates.ts';
 import { lastRelease, programOf, RELEASE_BUILD_MS } from '../../helpers/released/release.ts';
 

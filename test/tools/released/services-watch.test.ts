@@ -1,10 +1,10 @@
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient, watchServices } from '../../../src/client/index.ts';
-import { AgentProcess } from '../../helpers/node/agent-process.ts';
-import { agentsOf } from '../../helpers/node/agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { closedAddress } from '../../helpers/general/ports.ts';
+import { AgentProcess } from '../../helpers/node/agent-process.ts';
+import { agentsOf } from '../../helpers/node/agents.ts';
 import { lastRelease, programOf } from '../../helpers/released/release.ts';
 import { listen } from '../../helpers/sign-in/auth-servers.ts';
 

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { InvitedMesh } from '../../helpers/admin/invited-mesh.ts';
-import { type AgentProcess, allHealthy, type LogLine } from '../../helpers/node/agent-process.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import type { ProgramOptions } from '../../helpers/general/program.ts';
+import { type AgentProcess, allHealthy, type LogLine } from '../../helpers/node/agent-process.ts';
 import { lastRelease, programOf } from '../../helpers/released/release.ts';
 
 /** Longer than it takes to suspect a member. */

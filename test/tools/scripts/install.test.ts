@@ -14,8 +14,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess, allHealthy } from '../../helpers/node/agent-process.ts';
 
 /** Node.js 26 comes with the first. */
 const NPM_11 = '11.21.3';

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { AgentProcess, MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { type ProgramOptions, runMuster } from '../../helpers/general/program.ts';
+import { AgentProcess, MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { SpanCollector } from '../../helpers/platform/span-collector.ts';
 
 const MAX_BYTES = 25e6;

@@ -2,9 +2,9 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { parseHostPort } from '../../../src/platform/net/address.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
+import { startForwardProxy } from '../../helpers/platform/forward-proxy.ts';
 import { startHaproxy } from '../../helpers/transport/haproxy.ts';
 import { startMember, startRelay } from '../../helpers/transport/link-ends.ts';
-import { startForwardProxy } from '../../helpers/platform/forward-proxy.ts';
 
 test('links: two relays behind one SNI balancer, through a proxy that alone resolves their names', async () => {
   const relays = [await startRelay('hub'), await startRelay('hub2')];

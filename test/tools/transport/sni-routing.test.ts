@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { formed, joinCauses, namedAgents } from '../../helpers/node/named-agents.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { reservePorts } from '../../helpers/general/ports.ts';
 import { runMuster } from '../../helpers/general/program.ts';
+import { formed, joinCauses, namedAgents } from '../../helpers/node/named-agents.ts';
 import { type Haproxy, startHaproxy } from '../../helpers/transport/haproxy.ts';
 
 const IDS = ['eu', 'us', 'ap'];

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { millis, nodeId, unixMillis } from '../../../src/base/brands.ts';
+import { Recorder } from '../../../src/driver/recorder.ts';
 import { DEFAULT_GOSSIP_CONFIG } from '../../../src/gossip/contract/config.ts';
 import type { Effect } from '../../../src/gossip/contract/effect.ts';
-import { Recorder } from '../../../src/driver/recorder.ts';
 import { createLogger } from '../../../src/platform/observability/logger.ts';
 import { RULES_VERSION, readHeader, readInput } from '../../../src/wire/recording.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import type { JudgedMember } from '../../../src/memberlist/verdict/member-facts.ts';
 import { createMemberGauges } from '../../../src/metrics/member-gauges.ts';
+import { memberFigures } from '../../../src/node/diagnostics/member-figures.ts';
 import { createServerMetrics, declarerIn } from '../../../src/platform/observability/server-metrics.ts';
 import { judged, member, NOON } from '../http/fixture.ts';
 import { type Behaviour, Rig, watched } from '../memberlist/rig.ts';

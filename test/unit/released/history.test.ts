@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { assert, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { decodeHistory, encodeHistory } from '../../../src/state/history/stored-history.ts';
 import type { Now } from '../../../src/base/brands.ts';
 import { HOUR_MS } from '../../../src/base/duration.ts';
 import { outagesJson } from '../../../src/memberlist/json/outage-text.ts';
 import { OUTAGES } from '../../../src/memberlist/json/response-shapes.ts';
 import { type Observed, OutageHistory } from '../../../src/memberlist/outages/outages.ts';
+import { decodeHistory, encodeHistory } from '../../../src/state/history/stored-history.ts';
 import { HISTORY_KEY } from '../../../src/state/snapshot/state-rules.ts';
 import { historyJson } from '../../helpers/released/saved-files.ts';
 

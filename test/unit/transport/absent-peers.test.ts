@@ -2,8 +2,8 @@ import { expect, test, vi } from 'vitest';
 import { millis } from '../../../src/base/brands.ts';
 import { REVOCATION, revocationContent } from '../../../src/directives/revocation.ts';
 import type { MemberView } from '../../../src/gossip/contract/view.ts';
-import { AbsentPeers, type AbsentPeersOptions } from '../../../src/transport/absent-peers.ts';
 import { DirectiveSet } from '../../../src/store/directive-set.ts';
+import { AbsentPeers, type AbsentPeersOptions } from '../../../src/transport/absent-peers.ts';
 import { PolicyAuthor } from '../../helpers/directives/policy-author.ts';
 
 const REMOVED = 'ap.test:443';

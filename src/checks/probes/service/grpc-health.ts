@@ -1,10 +1,10 @@
 // oxlint-disable-next-line no-restricted-imports -- The session is given a connection of the dialer.
 import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import { status } from '@grpc/grpc-js';
-import { GrpcCall } from '../../../transport/grpc/call.ts';
 import { joinBuffered } from '../../../platform/net/buffered.ts';
 import { addressOf, dial, type TlsOptions } from '../../../platform/net/dial.ts';
 import { namingStalls } from '../../../platform/net/limits.ts';
+import { GrpcCall } from '../../../transport/grpc/call.ts';
 import { decodeHealthResponse, encodeHealthRequest, ServingStatus } from '../../../wire/health.ts';
 import type { Finding } from '../api-server/probe.ts';
 

@@ -2,15 +2,15 @@ import { createPrivateKey } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { nodeId, unixMillis, type Version } from '../../../../src/base/brands.ts';
-import { signRecord } from '../../../../src/transport/signing/record-signature.ts';
 import { MAX_DELTA_RECORDS } from '../../../../src/store/delta.ts';
 import { MemberRecord, type PeerState } from '../../../../src/store/record.ts';
+import { signRecord } from '../../../../src/transport/signing/record-signature.ts';
 import { encodeDiff, encodeHeartbeatRequest, encodeProbeRequest } from '../../../../src/wire/encode.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
-import { type AgentProcess, allHealthy, type MemberJson } from '../../node/agent-process.ts';
-import { Agents } from '../../node/agents.ts';
 import { eventually } from '../../general/eventually.ts';
 import { HANG_MS } from '../../general/patience.ts';
+import { type AgentProcess, allHealthy, type MemberJson } from '../../node/agent-process.ts';
+import { Agents } from '../../node/agents.ts';
 import { type Issued, parsed } from '../../platform/certificates.ts';
 import { RawGossip } from '../raw-gossip.ts';
 

@@ -1,11 +1,11 @@
 import { readdir } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
-import { type AgentProcess, allHealthy } from '../../node/agent-process.ts';
-import { expectSurvival } from '../../node/survival.ts';
 import { eventually } from '../../general/eventually.ts';
 import { measured } from '../../general/measured.ts';
 import { HANG_MS } from '../../general/patience.ts';
+import { type AgentProcess, allHealthy } from '../../node/agent-process.ts';
+import { expectSurvival } from '../../node/survival.ts';
 import { PREFACE } from '../guard/frames.ts';
 import { Stranger } from '../guard/stranger.ts';
 import type { Attack } from './attack.ts';

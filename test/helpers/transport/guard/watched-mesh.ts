@@ -8,13 +8,13 @@ import { type Delta, DeltaBuilder } from '../../../../src/store/delta.ts';
 import { MemberRecord, type PeerState } from '../../../../src/store/record.ts';
 import { encodeDiff, encodeHeartbeatRequest } from '../../../../src/wire/encode.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
+import { eventually } from '../../general/eventually.ts';
+import { HANG_MS } from '../../general/patience.ts';
+import type { Exit } from '../../general/program.ts';
 import type { AgentProcess, LogLine, MemberJson } from '../../node/agent-process.ts';
 import { Agents } from '../../node/agents.ts';
 import { expectMemoryBack, MEASURABLE, memoryInUse } from '../../node/measurable.ts';
 import { expectSurvival } from '../../node/survival.ts';
-import { eventually } from '../../general/eventually.ts';
-import { HANG_MS } from '../../general/patience.ts';
-import type { Exit } from '../../general/program.ts';
 import { RawGossip } from '../raw-gossip.ts';
 import { Stranger } from './stranger.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { combined } from '../../../../src/checks/probes/api-server/health.ts';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { SteadyHealth } from '../../../../src/base/steady-health.ts';
+import { combined } from '../../../../src/checks/probes/api-server/health.ts';
 
 const READY = { status: 'READY', message: '' } as const;
 const REFUSED = { status: 'UNREACHABLE', message: 'connection refused' } as const;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { memberFigures } from '../../../../src/node/diagnostics/member-figures.ts';
 import { unixMillis } from '../../../../src/base/brands.ts';
+import { memberFigures } from '../../../../src/node/diagnostics/member-figures.ts';
 import { judged, MEMBERLIST, member, NOON, nodeStatus, setUp } from '../fixture.ts';
 import { getPage, text } from '../html.ts';
 

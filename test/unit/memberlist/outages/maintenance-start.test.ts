@@ -1,7 +1,7 @@
 import { assert, expect, test } from 'vitest';
-import { decodeHistory, encodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { maintenanceStart } from '../../../../src/memberlist/outages/maintenance-start.ts';
+import { decodeHistory, encodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { NOON } from '../../http/members.ts';
 import { Rig } from '../rig.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { memberFigures } from '../../../../src/node/diagnostics/member-figures.ts';
 import { unixMillis } from '../../../../src/base/brands.ts';
+import { memberFigures } from '../../../../src/node/diagnostics/member-figures.ts';
 import { judged, member, NOON } from '../../http/fixture.ts';
 
 const decoded = {

@@ -5,7 +5,6 @@ import { loadScenario } from '../../../../sim/scenario/files.ts';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { err, ok } from '../../../../src/base/result.ts';
 import { TokenSet } from '../../../../src/http/access/tokens.ts';
-import { readSnapshot } from '../../../../src/state/snapshot/snapshot.ts';
 import { decodeText } from '../../../../src/platform/files/decode-text.ts';
 import { formatLimit, MAX_BYTES } from '../../../../src/platform/files/limits.ts';
 import { readIfExists, readSmallFile, readTextSync } from '../../../../src/platform/files/read.ts';
@@ -13,6 +12,7 @@ import { readLinesSync } from '../../../../src/platform/files/read-bytes.ts';
 import { tokenIn } from '../../../../src/platform/files/token.ts';
 import { configInput } from '../../../../src/platform/process/config-input.ts';
 import { firstTokenIn } from '../../../../src/platform/security/tokens.ts';
+import { readSnapshot } from '../../../../src/state/snapshot/snapshot.ts';
 import { fileWith, SAVED_AS } from '../../../helpers/platform/saved-as.ts';
 import { configOf, linesOf } from '../config/inputs.ts';
 

@@ -2,14 +2,14 @@ import { once } from 'node:events';
 import { gzipSync } from 'node:zlib';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { HistoryKeeper } from '../../../../src/state/history/keeper.ts';
-import { decodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { millis, unixMillis } from '../../../../src/base/brands.ts';
 import { DAY_MS } from '../../../../src/base/duration.ts';
 import { outageLines, outagesJson } from '../../../../src/memberlist/json/outage-text.ts';
 import { type Expiry, OutageHistory } from '../../../../src/memberlist/outages/outages.ts';
 import { type Condition, MAX_PERIODS } from '../../../../src/memberlist/outages/timeline.ts';
 import { WatchMemory } from '../../../../src/memberlist/services/urls/watch-memory.ts';
+import { HistoryKeeper } from '../../../../src/state/history/keeper.ts';
+import { decodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { NOON } from '../../http/fixture.ts';
 
 const FAILED: Condition = { kind: 'failure', cause: 'its server returned 503' };

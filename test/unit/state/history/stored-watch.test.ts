@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { decodeHistory, encodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { invariant } from '../../../../src/base/invariant.ts';
 import type { KnownUrl, StoredWatch } from '../../../../src/memberlist/services/urls/watch-memory.ts';
+import { decodeHistory, encodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { NOON } from '../../http/fixture.ts';
 import { historyOf } from '../../http/outage-history.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { millis } from '../../../../src/base/brands.ts';
-import { ConnectLimits } from '../../../../src/transport/grpc/connect-limits.ts';
 import { parseHostPort } from '../../../../src/platform/net/address.ts';
+import { ConnectLimits } from '../../../../src/transport/grpc/connect-limits.ts';
 
 const placed = (address: string) => [address, parseHostPort(address) ?? { host: '', port: 0 }] as const;
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeId, type Version } from '../../../../src/base/brands.ts';
-import { gossipService, STREAM_STEPS } from '../../../../src/transport/grpc/service.ts';
 import { MemberRecord } from '../../../../src/store/record.ts';
+import { gossipService, STREAM_STEPS } from '../../../../src/transport/grpc/service.ts';
 import { encodeMetadata } from '../../../../src/wire/metadata.ts';
 
 function recordOf(id: string): MemberRecord {

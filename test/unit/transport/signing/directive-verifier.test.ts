@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { millis, nodeId } from '../../../../src/base/brands.ts';
 import type { Input } from '../../../../src/gossip/contract/input.ts';
-import { DirectiveVerifier } from '../../../../src/transport/signing/directive-verifier.ts';
 import type { Directive } from '../../../../src/store/directive.ts';
 import { DirectiveSet } from '../../../../src/store/directive-set.ts';
+import { DirectiveVerifier } from '../../../../src/transport/signing/directive-verifier.ts';
 import { MESH, PolicyAuthor } from '../../../helpers/directives/policy-author.ts';
 
 const author = new PolicyAuthor();

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../../src/base/brands.ts';
 import { RecordSigner } from '../../../../src/transport/signing/signing.ts';
-import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';
 import { makeCa, makeNodeCertificate, parsed } from '../../../helpers/platform/certificates.ts';
 import { recordOf } from '../../../helpers/store/records.ts';
+import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';
 
 it('a replica signs the versions that it has published, and not those of a sibling', async () => {
   const ca = await makeCa();

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import type { MeshTls } from '../../../../src/transport/tls/mesh-tls.ts';
 import { stopEverySecond } from '../../../../src/platform/net/every-second.ts';
-import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';
+import type { MeshTls } from '../../../../src/transport/tls/mesh-tls.ts';
 import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/platform/certificates.ts';
+import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';
 
 const HOUR = 3_600_000;
 const [ca, otherCa] = await Promise.all([makeCa(), makeCa()]);

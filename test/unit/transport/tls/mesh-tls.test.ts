@@ -2,7 +2,6 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { unixMillis } from '../../../../src/base/brands.ts';
 import { STANDARD_IDENTITY } from '../../../../src/base/node-identity.ts';
 import { HANG_MS } from '../../../helpers/general/patience.ts';
-import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';
 import {
   type Issued,
   makeCa,
@@ -10,6 +9,7 @@ import {
   makeNodeCertificate,
   parsed,
 } from '../../../helpers/platform/certificates.ts';
+import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';
 
 let ca: Issued;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { decodeHistory, encodeHistory } from '../../../../../src/state/history/stored-history.ts';
 import { invariant } from '../../../../../src/base/invariant.ts';
+import { decodeHistory, encodeHistory } from '../../../../../src/state/history/stored-history.ts';
 import { named } from '../../gossiping-mesh.ts';
 import { type Behaviour, DAY, only, Rig, watched } from '../../rig.ts';
 
