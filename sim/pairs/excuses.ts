@@ -92,6 +92,14 @@ export const EXCUSES = {
     page: 'docs/internals/services.md',
     says: "If a member's pods were just asking each other whether any server works, the answer never arrives, so the agent takes it for a no.",
   },
+  storedFault: {
+    page: 'docs/internals/services.md',
+    says: 'A new pod takes over the faults that its cluster has stored, and may report one before its own requests have ended it.',
+  },
+  limitedReturn: {
+    page: 'docs/internals/services.md',
+    says: 'A rate limit that rejects requests with 503 can look like a failure for some seconds after a maintenance.',
+  },
   startingReader: {
     page: 'docs/internals/services.md',
     says: 'A pod whose server is still starting leaves its own cluster out of its list while the other pods fail a check',

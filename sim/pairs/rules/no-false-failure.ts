@@ -4,6 +4,11 @@ import type { Truth, Window } from '../truth.ts';
 import { type Finding, type Rule, SETTLE_SECONDS, throughout } from './rule.ts';
 import { hearsNothing, seemingFaultOf, startingReaderOf } from './unknowable.ts';
 
+/** The time in which a new pod has the first two replies of a URL. */
+const FIRST_REPLIES_SECONDS = 2;
+/** The time in which the requests of a site's pods get past a rate limit. */
+const LIMITED_SECONDS = 10;
+
 type Claim = Pick<RecordedPeriod, 'id' | 'start' | 'cause'>;
 
 /** A site that works has no failure in a history or a message, also at a reader that has lost its uplink. */
@@ -31,7 +36,17 @@ function judge(truth: Truth, pod: PodRecording, claim: Claim, at: number): Findi
   const others = truth.othersOf(id).map((site) => truth.describe(site, at));
   const whose = id === reader ? 'its own site' : 'another site';
   const what = `${whose} is ${truth.describe(id, at)}, beside ${others.toSorted().join(' and ')}: ${cause}`;
-  return { what, excuse: excuseOf(truth, reader, claim, window) ?? startingReaderOf(truth, pod, id, at) };
+  const excuse =
+    excuseOf(truth, reader, claim, window) ?? startingReaderOf(truth, pod, id, at) ?? aftermathOf(truth, pod, id, at);
+  return { what, excuse };
+}
+
+/** Returns why a failure is recorded for a moment after a pod's start or a site's return, if there is a reason. */
+function aftermathOf(truth: Truth, pod: PodRecording, site: string, at: number): Excuse | undefined {
+  const isNewPod = pod.from > 0 && at - pod.from < FIRST_REPLIES_SECONDS;
+  if (isNewPod && !truth.always([0, pod.from], (each) => truth.is(site, each, 'works'))) return 'storedFault';
+  const hasJustReturned = truth.was(site, [at - LIMITED_SECONDS, at], 'maintenance');
+  return hasJustReturned && truth.is(site, at, 'limit') ? 'limitedReturn' : undefined;
 }
 
 function excuseOf(truth: Truth, reader: string, { id, start }: Claim, window: Window): Excuse | undefined {

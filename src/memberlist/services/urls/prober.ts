@@ -21,8 +21,8 @@ const MAX_OPEN = 8;
 
 /**
  * Probes the URLs of all listed members in a {@link Round}, and more often the agent's own and those that lead readers'
- * lists, are in doubt or have failed. {@link turnsOf} says when a probe is due, and each {@link UrlKnowledge} judges its
- * replies. The methods that take news return the members whose URL has another verdict.
+ * lists, are in doubt or have failed. {@link turnsOf} says when a probe is due, and each {@link UrlKnowledge}
+ * judges its replies. The methods that take news return the members whose URL has another verdict.
  */
 export class Prober {
   readonly memory = new WatchMemory();
