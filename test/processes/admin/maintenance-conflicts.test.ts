@@ -74,6 +74,11 @@ test('two clusters that start at the same moment are told that no server is left
   const results = await Promise.all([start('eu', '--yes'), start('us', '--yes')]);
   for (const id of ['eu', 'us']) expect(await idsAt(agent(id))).toBe('');
 
+  for (const id of ['eu', 'us']) {
+    const stderr = expect.stringMatching(`no usable server is left.*\n {2}muster maintenance end ${id} `);
+    expect(await start(id, '--yes'), 'a retry').toMatchObject({ code: 3, stderr });
+  }
+
   // The faster command may have ended before the other change arrived.
   const told = results.find(({ code }) => code === 3);
   const [, undo = '', id] =
@@ -84,6 +89,34 @@ test('two clusters that start at the same moment are told that no server is left
   const confirmed = await admin('maintenance', 'start', id ?? '', '--reason=all down', '--yes');
   expect(confirmed).toMatchObject({ code: 0, stderr: expect.stringContaining('has the last usable server') });
   expect(await idsAt(agent('us'))).toBe('');
+  expect(await admin('maintenance', 'start', id ?? '', '--reason=all down', '--yes'), 'its retry').toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('no usable server is left'),
+  });
+});
+
+test('a start that loses to a simultaneous one ends like one that finds its reason standing', async () => {
+  const { mesh, agent, admin } = await servingMesh({ us: {}, eu: {} });
+  // The rival signs later, and so wins, while the first start is on its way to the agent.
+  const url = await gated(
+    agent('us'),
+    async () => void (await admin('maintenance', 'start', 'eu', '--reason=B', '-y')),
+  );
+  const lost = await runMuster([
+    'maintenance',
+    'start',
+    'eu',
+    '--reason=A',
+    '-y',
+    '--dir',
+    mesh.path('acme'),
+    '--http',
+    url,
+  ]);
+  expect(lost).toMatchObject({ code: 3, stderr: expect.stringContaining('eu is already in maintenance ("B")') });
+  expect(lost.stderr).toContain('has won: to replace it, run this on a terminal');
+  expect(lost.stderr).not.toContain('Run this again');
+  expect(await maintenances(admin)).toMatchObject([{ id: 'eu', reason: 'B' }]);
 });
 
 test('the end says why a server is not back, which does not change its exit code', async () => {

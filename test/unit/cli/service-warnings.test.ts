@@ -1,7 +1,9 @@
 /** A server that is held back, or whose URL has never worked, in every view. It is a warning, and stays usable. */
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { serverState } from '../../../src/admin/directives/maintenance.ts';
 import { checkAgent } from '../../../src/cli/doctor/agent.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
+import type { ListedMember } from '../../../src/remote/agent-api.ts';
 import { runInProcess, runOnTerminal } from '../../helpers/cli/in-process.ts';
 import { site } from '../../helpers/memberlist/sites.ts';
 import { MEMBERLIST, setUp } from '../http/fixture.ts';
@@ -59,6 +61,14 @@ describe.each([
     const table = await printed('members', '--category', 'WARNING');
     expect(table).toMatch(/ b WARNING .*READY/);
     for (const reason of reasons) expect([description, table]).toEqual(Array(2).fill(expect.stringContaining(reason)));
+  });
+
+  test('is back after a maintenance, with the reasons in a sentence of their own', async () => {
+    const { app } = await agent(marks);
+    const [member] = (await app.inject(`${MEMBERLIST}?category=WARNING`)).json<ListedMember[]>();
+    const state = serverState(member);
+    expect(state).toMatch(/^back in \/services\. It is (?:held back|listed)/);
+    for (const reason of reasons) expect(state).toContain(reason);
   });
 
   test('stays usable for scripts', async () => {

@@ -72,7 +72,7 @@ async function change(team: Team, command: Command, effect: Effect, operation: O
   const signer = carrier?.signer ?? team.clones[command.by].publicKey;
   // Where invariants 1 and 4 disagree, the refusal of a certificate wins, and the command must say so.
   const yields = result.ok && !result.value.isMet && effect.kind === REVOCATION && ran.warnings.includes('would win');
-  const isDeclined = effect.kind === MAINTENANCE && result.sent.length === 0;
+  const isDeclined = effect.kind === MAINTENANCE && result.ok && result.value.clusters.length === 0;
   if (result.ok && !yields && !isDeclined) ledger.expectUntilReplaced(effect, signer);
   else if (result.sent.length > 0) ledger.doubt(effect);
   await mesh.settle();
