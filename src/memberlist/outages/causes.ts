@@ -19,7 +19,8 @@ const VAGUENESS = {
 /** This is true of a member that has withdrawn its `READY`, has just started, or has returned with a question open. */
 export const UNCONFIRMED = 'its agent did not confirm that its server works';
 const PUBLIC_CHECK_FAILED = 'its public check failed';
-const NEVER_WORKED = '; it has never worked from here, so if it works for clients, start and end a maintenance';
+export const NEVER_WORKED = 'it has never worked from here';
+const OUT_OF_REACH = `; ${NEVER_WORKED}, so if it works for clients, start and end a maintenance`;
 
 /** What this agent knows of a member beyond its record. */
 export interface Observations {
@@ -61,7 +62,7 @@ export function serviceCause(member: SourceMember, { warning, fault, mayBeOutOfR
   const signs = [
     warning && checkText(warning),
     decoded.failsOnlyPublicCheck && PUBLIC_CHECK_FAILED,
-    service !== undefined && fault && `${replyText(fault)}${mayBeOutOfReach === true ? NEVER_WORKED : ''}`,
+    service !== undefined && fault && `${replyText(fault)}${mayBeOutOfReach === true ? OUT_OF_REACH : ''}`,
     lastCheckFailure && `${checkText(lastCheckFailure)}${othersMayDiffer === true ? ' in one pod' : ''}`,
     decoded.failsOnlyByTimeout && 'its health check timed out',
   ];
