@@ -21,7 +21,7 @@ export type GossipEvent =
       readonly to?: PeerState;
       readonly left: boolean;
       readonly version: Version;
-      /** The member has only renewed its version, as it does every few hours. */
+      /** The version is no news: a renewal as every few hours, a hint, or a question or answer of replicas. */
       readonly isRoutine?: true;
       /** See {@link MemberView.orphaned}. */
       readonly isOrphan?: true;

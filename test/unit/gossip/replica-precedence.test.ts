@@ -175,7 +175,10 @@ describe.each(CASES)('the service of $kind replicas, seed $seed', ({ kind, seed 
     expect(pods.change('b', service('NOT_READY')).run(200).statuses).toEqual(['READY UNREACHABLE']);
   });
 
-  it('asks with versions that other members take as routine', () => {
+  it.each([
+    { what: 'asks', change: FAILING, wanted: [true, true] },
+    { what: 'hints', change: { ...READY, urlHint: { id: 5, url: 'key', works: false } }, wanted: [true] },
+  ])('$what with versions that other members take as routine', ({ change, wanted }) => {
     const pods = running(kind, seed, READY);
     const routine: (true | undefined)[] = [];
     pods.world.listen(({ host, effects }) => {
@@ -183,8 +186,8 @@ describe.each(CASES)('the service of $kind replicas, seed $seed', ({ kind, seed 
         if (effect.kind === 'event' && effect.event.kind === 'memberChanged') routine.push(effect.event.isRoutine);
       }
     });
-    pods.change('a', FAILING).run(4);
-    expect(routine).toEqual([true, true]);
+    pods.change('a', change).run(4);
+    expect(routine).toEqual(wanted);
   });
 
   it('is withdrawn when no pod has a check any more', () => {

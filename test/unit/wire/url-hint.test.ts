@@ -22,6 +22,17 @@ describe('a hint at the URL', () => {
     expect(validMetadataOf(next)?.urlHint).toEqual(published);
   });
 
+  it.each([
+    [undefined, { urlHint: FAILS }, true],
+    [FAILS, { urlHint: WORKS }, true],
+    [FAILS, { urlHint: FAILS }, false],
+    [FAILS, {}, false],
+    [FAILS, { urlHint: WORKS, labels: { env: 'prod' } }, false],
+    [FAILS, { urlHint: WORKS, serviceCertificateExpiresAt: '2027-01-01T00:00:00.000Z' }, false],
+  ])('after %j is all that is new in %j: %s', (before, after, isOnlyHint) => {
+    expect(precedence.isOnlyHint(recordWith(before), encodeMetadata({ ...CLUSTER, ...after }))).toBe(isOnlyHint);
+  });
+
   it('is contradicted by no pod', () => {
     expect(METADATA_RULES.contradicts(recordWith(), recordWith(FAILS))).toBe(false);
     expect(METADATA_RULES.contradicts(recordWith(FAILS), recordWith())).toBe(false);
