@@ -128,7 +128,7 @@ export function describeChange(change: ReportedChange, headline?: Headline): Cha
   const length = change.seconds === undefined ? '' : ` for ${lengthText(change.seconds * 1_000)}`;
   const stays = change.next === undefined ? '' : ', and stays out for another reason';
   const isPlanned = headline === undefined && change.outage !== undefined && change.outage !== 'failure';
-  const text = visible(`${known?.text ?? kind}${origin}${isPlanned ? ' on purpose' : ''}${length}${stays}`);
+  const text = visible(`${known?.text ?? kind}${origin}${isPlanned ? ' on purpose' : ''}${length}`);
   const error = orphaned === true ? 'its relays are down' : lastError;
   const omitted = change.suppressed ? `; ${change.suppressed} more before it were left out` : '';
   const isMereChange = kind === 'changed' && headline === undefined;
@@ -138,7 +138,7 @@ export function describeChange(change: ReportedChange, headline?: Headline): Cha
   const ownCause = isAboutService ? undefined : change.cause;
   const why = headline?.cause ?? (isSilence ? error : ownCause);
   const doubt = change.unjudged === true && headline === undefined ? '; it may only be out of contact' : '';
-  const cause = isMereChange ? '' : `${withCause('', why && visible(why))}${doubt}${omitted}`;
+  const cause = isMereChange ? '' : `${withCause('', why && visible(why))}${stays}${doubt}${omitted}`;
   const fields = change.changes.filter((field) => !isImplied(field, change.changes));
   const account = isAboutService ? change.cause : undefined;
   const details = fields.map((field) => visible(withCause(fieldText(field), fieldCause(field, account))));

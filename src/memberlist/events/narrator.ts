@@ -197,7 +197,7 @@ function begin(trouble: Trouble, event: ReportedChange, story: Story): ChangeDes
   const changes = changesBesideTrouble(event);
   // A member whose agent stops during maintenance, as when it is scaled to zero, stays in the category `MAINTENANCE`.
   if (story.trouble === 'MAINTENANCE' && ['FAILED', 'UNKNOWN', 'STOPPED'].includes(trouble)) {
-    const text = 'is still in maintenance, and its agent does not respond';
+    const text = `is still in maintenance, and its agent ${trouble === 'STOPPED' ? 'has stopped' : 'does not respond'}`;
     return describeChange({ ...event, changes }, { icon: 'left', text, cause: '' });
   }
   const { icon, begins: text } = TROUBLES[trouble];

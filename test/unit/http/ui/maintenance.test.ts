@@ -45,6 +45,12 @@ describe('a cluster that is scaled to zero in maintenance', () => {
       expect(each).toContain('Its agent does not respond. Its service is in maintenance: new database.');
   });
 
+  test('is not called silent if its agent has stopped cleanly', async () => {
+    const overview = await isolatedBeside(member('us', { state: 'DEAD', left: true, decoded: CLOSED }))(MEMBERLIST);
+    expect(overview).toContain('agent stopped');
+    expect(overview).not.toContain('not respond');
+  });
+
   test('does not hide that the agent has lost another cluster too', async () => {
     const page = isolatedBeside(member('sa', { state: 'DEAD' }), scaledDown());
     expect(await page(MEMBERLIST)).toContain('The fault may be here');

@@ -40,5 +40,7 @@ test('the cause of an outage does not explain a return that publishes no failure
 
 test('the end of an outage does not read as a recovery if another one follows', () => {
   const ended = { id: 'eu', kind: 'outageEnded', outage: 'failure', seconds: 8, next: 'maintenance', changes: [] };
-  expect(describeChange(ended).text).toBe('was out for 8s, and stays out for another reason');
+  expect(describeChange({ ...ended, cause: '503' }).line).toBe(
+    'eu was out for 8s (503), and stays out for another reason',
+  );
 });
