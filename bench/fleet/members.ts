@@ -71,13 +71,17 @@ Object.assign(Turns.prototype, {
 });
 // Each message reads the CPU time, which is slow with the threads of a large process.
 process.cpuUsage = () => ({ user: performance.now() * 1_000, system: 0 });
+// Each agent sets its own callback, some time after its start, and a process can have only one.
+const setCapture = process.setUncaughtExceptionCaptureCallback.bind(process);
+process.setUncaughtExceptionCaptureCallback = (callback) => {
+  setCapture(null);
+  setCapture(callback);
+};
 
 process.once('disconnect', () => process.exit());
 process.on('message', (request: MembersRequest) => {
   if ('start' in request) {
     for (const config of request.start) {
-      // Each agent sets its own, and a process can have only one.
-      process.setUncaughtExceptionCaptureCallback(null);
       for (const run of [runAgent, runAuthServer]) void run({ config }).then(() => process.exit(1));
     }
   } else {
