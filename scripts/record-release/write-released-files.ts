@@ -1,5 +1,5 @@
-// node scripts/record-release/write-released-files.ts COMMIT: runs the real build of a release, and keeps what it wrote and shipped in
-// test/released/COMMIT.
+// node scripts/record-release/write-released-files.ts COMMIT: runs the real build of a release, and keeps what it
+// wrote and shipped in test/released/COMMIT.
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
