@@ -1,7 +1,8 @@
+import { sha256 } from '@noble/hashes/sha2.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { NodeId, Now } from '../../../base/brands.ts';
 import type { UrlHint } from '../../../base/metadata.ts';
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
-import { Fingerprint } from '../../../store/fingerprint.ts';
 import type { Effect, Probe } from '../contract.ts';
 import { Budget } from './budget.ts';
 import { isFromSite } from './findings.ts';
@@ -44,7 +45,7 @@ export class Prober {
 
   constructor(ownId: string) {
     this.#round = new Round(ownId);
-    this.#rank = Fingerprint.of(ownId, 0, 0, '', Fingerprint.NONE).low / 2 ** 32;
+    this.#rank = new DataView(sha256(utf8ToBytes(ownId)).buffer).getUint32(0) / 2 ** 32;
   }
 
   knownOf(url: string | undefined): UrlKnowledge | undefined {
