@@ -6,6 +6,8 @@ import type { Terminal } from './terminal.ts';
 
 const PROMETHEUS = `${process.env['LAB_TOOLS']}/conda/bin/prometheus`;
 
+const faster = (text: string): string => text.replace('interval: 15s', 'interval: 3s');
+
 /**
  * Runs Prometheus on a node until the test ends, with the job of the guide. Its alerts fire without their delays, which
  * promtool tests.
@@ -17,7 +19,6 @@ export async function scrapeSidecars(
   node: Node,
 ): Promise<(query: string, count: number) => Promise<void>> {
   const job = codeBlock('operate/monitoring.md', 'Scrape the metrics', 'yaml', 'scrape_configs');
-  const faster = (text: string): string => text.replace('interval: 15s', 'interval: 3s');
   terminal.write('prometheus.yaml', faster(job).replace('role: pod', `$&, kubeconfig_file: ${node.kubeconfig}`));
   terminal.write(
     'muster.rules.yaml',

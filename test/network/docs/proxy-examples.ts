@@ -172,7 +172,9 @@ export function testProxyExamples(versions: Readonly<Record<'failover' | 'haprox
     },
   );
 
-  describe.each(versions.failover)('examples/failover with haproxy %s: maintenance', testMaintenance);
+  describe.each(versions.failover)('examples/failover with haproxy %s: maintenance', (version) => {
+    testMaintenance(version);
+  });
 
   test.concurrent.for(setups)(
     'examples/%s with haproxy %s: an idle connection and an idle WebSocket outlast a minute',

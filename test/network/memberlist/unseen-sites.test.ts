@@ -104,12 +104,13 @@ async function startBehindProxy(context: TestContext, { lab, inside, primary, st
   return pod;
 }
 
+function hidePrimary(lab: Lab, dns: DnsServer): void {
+  dns.hiddenNames.set(lab.host(2).management, 'primary.shop.test');
+  filter([lab.host(3)], lab.host(6), 'drop');
+}
+
 test('unseen site: behind a private name, a firewall or a proxy, it keeps its place with a warning', async (context) => {
-  const prepare = (lab: Lab, dns: DnsServer): void => {
-    dns.hiddenNames.set(lab.host(2).management, 'primary.shop.test');
-    filter([lab.host(3)], lab.host(6), 'drop');
-  };
-  const sites = await startSites(context, { hostCount: 9, prepare });
+  const sites = await startSites(context, { hostCount: 9, prepare: hidePrimary });
   const { primary, standby, user } = sites;
   const readers = [...standby.pods, await startBehindProxy(context, sites)];
   await untilListed(readers, BOTH_HEALTHY);
@@ -134,10 +135,11 @@ test('unseen site: with 404 at its root, it keeps its place when its pods lose t
   for (const pod of standby.pods) expect(await categoriesAt(pod)).toEqual({ primary: 'HEALTHY', standby: 'HEALTHY' });
 });
 
+const blockWayBack = (lab: Lab): void => filter([lab.host(2), lab.host(3)], lab.host(5), 'drop');
+
 // Neither URL has ever worked from its own pods, so they must give no hint. A 503 would confirm one.
 test('unseen site: with 503 at its root, or without a way back to its ingress, it keeps its place', async (context) => {
-  const prepare = (lab: Lab): void => filter([lab.host(2), lab.host(3)], lab.host(5), 'drop');
-  const sites = await startSites(context, { rootStatus: 503, prepare });
+  const sites = await startSites(context, { rootStatus: 503, prepare: blockWayBack });
   const { primary, standby, user } = sites;
   const pods = [...primary.pods, ...standby.pods];
   await expectNoMove(pods, untilRequested(primary, [...primary.hosts, ...standby.hosts], 503, 2));

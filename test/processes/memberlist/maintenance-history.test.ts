@@ -54,7 +54,7 @@ test('the history tells a maintenance by what is in force, and keeps its start o
   await expect.poll(page, PATIENTLY).toMatch(/has stopped.*is out of maintenance/);
   expect(await events()).toContain('eu: maintenance has ended\n');
   expect(await events()).not.toContain('signed by an administrator');
-  const log = mesh.started.flatMap((each) => [...each.logged('MEMBER_CHANGED'), ...each.logged('DIRECTIVE_ADDED')]);
+  const log = mesh.started.flatMap((each) => each.logged('MEMBER_CHANGED').concat(each.logged('DIRECTIVE_ADDED')));
   expect(JSON.stringify(log)).toContain('{"field":"serviceMaintenance","from":"INC-42","to":""}');
   expect(JSON.stringify(log)).not.toMatch(/policyHeld|signed by an administrator/);
 });

@@ -95,8 +95,9 @@ test.concurrent.for([1, 2])('all views give one true account of each incident, w
   }
 });
 
+const works = ({ category, service }: MemberJson): boolean => category === 'HEALTHY' || service?.heldBack === true;
+
 async function untilAllWork(agent: AgentProcess): Promise<void> {
-  const works = ({ category, service }: MemberJson): boolean => category === 'HEALTHY' || service?.heldBack === true;
   await agent.waitFor((all) => all.filter(works).length === 3, START_MS, 'all work');
 }
 

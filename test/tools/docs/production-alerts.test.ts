@@ -23,10 +23,9 @@ const FAILURES = {
 function seriesOf(mesh: string, env: string): readonly object[] {
   return Object.entries(FAILURES).flatMap(([member, gauges]) => {
     const labels = `job="muster",mesh="${mesh}",instance="a",member="${member}"`;
-    return [
-      { series: `muster_member_label{${labels},key="env",value="${env}"}`, values: '1x9' },
-      ...Object.entries(gauges).map(([name, value]) => ({ series: `${name}{${labels}}`, values: `${value}x9` })),
-    ];
+    return Object.entries(gauges)
+      .map(([name, value]) => ({ series: `${name}{${labels}}`, values: `${value}x9` }))
+      .concat({ series: `muster_member_label{${labels},key="env",value="${env}"}`, values: '1x9' });
   });
 }
 

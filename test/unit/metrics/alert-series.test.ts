@@ -13,9 +13,9 @@ async function marked(gauge: string, members: readonly JudgedMember[]): Promise<
   return (await server.scrape()).match(new RegExp(`(?<=^${gauge}\\{member=")\\w+(?="\\} 1$)`, 'gm')) ?? [];
 }
 
-describe('muster_cluster_service_gateway_error', () => {
-  const failing = async (sites: Rig) => marked('muster_cluster_service_gateway_error', sites.list.port.members());
+const failing = async (sites: Rig) => marked('muster_cluster_service_gateway_error', sites.list.port.members());
 
+describe('muster_cluster_service_gateway_error', () => {
   test.each<readonly [string, Behaviour, readonly string[]]>([
     ['eu', 502, ['eu']],
     ['eu', 503, ['eu']],

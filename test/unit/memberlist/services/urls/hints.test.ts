@@ -87,14 +87,11 @@ describe('a pod', () => {
 });
 
 describe('after the hint of a fault', () => {
-  it.each<Behaviour>([500, 502, 503])(
-    '%j moves a URL last that has never worked, after at most six requests',
-    (status) => {
-      const sites = hinted(status);
-      expect(sites.serviceOf(FAR)).toMatchObject({ responds: false, cause: `its URL returned ${status}` });
-      expect(sites.takeRequests()[FAR]).toBeLessThanOrEqual(6);
-    },
-  );
+  it.each([500, 502, 503])('%j moves a URL last that has never worked, after at most six requests', (status) => {
+    const sites = hinted(status);
+    expect(sites.serviceOf(FAR)).toMatchObject({ responds: false, cause: `its URL returned ${status}` });
+    expect(sites.takeRequests()[FAR]).toBeLessThanOrEqual(6);
+  });
 
   it.each<Behaviour>(['timeout', 'noConnection', 404])('%j moves no such URL', (behaviour) => {
     const sites = hinted(behaviour);
