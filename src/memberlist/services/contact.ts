@@ -1,6 +1,6 @@
 /**
  * When an agent loses its network, all other members look dead to it, although their servers may work. Their services
- * stay listed as last known (docs/reference/health.md, "When a server leaves, moves last or returns").
+ * stay listed as last known (docs/failover.md, "When an agent cannot be sure").
  */
 import type { SourceMember } from '../verdict/source-member.ts';
 import type { Viewpoint } from './viewpoint.ts';
