@@ -34,6 +34,10 @@ interface Reading {
 /**
  * The commands for a whole fleet, with two real relays. Each run has a tenth of the outbound members first, and then
  * all.
+ *
+ * Up to 75 members share a process and its signature checks, and they gossip only every 10 s. Every member receives
+ * every other member's confirmation of a command, so the work grows with the square of the mesh. That work saturates
+ * two cores, whereas a real mesh spreads it over 300 machines.
  */
 export const fleet: Bench = async (options) => {
   const { runs, nodes = 300 } = options;

@@ -39,6 +39,8 @@ interface Way {
  * is a process of its own, the first ends the client's TLS and opens TLS to the second, and the second ends that. The
  * TLS of the API server runs inside. Then the same by dial-back, against that tunnel: from the relay itself, and from
  * another gateway.
+ *
+ * The client and the mock API server share the cores with the hops, which narrows the gap to haproxy.
  */
 export const tunnel: Bench = async ({ runs }) => {
   const ends: Parameters<Defer>[0][] = [];

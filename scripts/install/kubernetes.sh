@@ -3,6 +3,7 @@
 # cache folder, does nothing if KUBEBUILDER_ASSETS has them all, and prints the folder of the programs.
 # kubernetes.sh helm3: the same for Helm 3 alone, which needs a folder of its own.
 # kubernetes.sh old-kubectl: the same for the kubectl of the oldest Kubernetes that runs the sidecar.
+# To use your own Helm 3 or kubectl 1.29, point HELM3_ASSETS or OLD_KUBECTL_ASSETS at its folder.
 set -euo pipefail
 
 packages=(etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3)

@@ -57,7 +57,13 @@ Examples:
       `
 Uses the policy key if a flag names it, or if a folder here has it. Otherwise it
 uses your last login, which a rule of the policy must make an auditor. Names the
-clusters that give no list, and then exits with 3.
+clusters that give no list, and then exits with 3. Where an auditor has no
+session, their login works only until its id token expires.
+
+In a pipe, each session has one line, and a role that ends before its session
+is followed by "until TIME". The JSON has "sessions" and "missing". A session has
+id, username, subject, source, account, grants, since and until, and aliases,
+impersonation.user and reason if they apply.
 
 Examples:
   muster sessions

@@ -112,6 +112,10 @@ reports a problem. All clusters in the memberlist and in clusters.yaml count,
 except revoked and removed ones. With --show, they do not matter. It also exits
 with 3 if only a retired key has signed something that is in force.
 
+In the JSON, a cluster's state is "current" if it enforces the policy and all
+blocks and revocations. Otherwise it is lagging, problem, down, left, absent,
+other-key or unsupported.
+
 Examples:
   muster policy status
   muster policy status --wait 2m -o json

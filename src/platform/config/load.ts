@@ -23,7 +23,13 @@ import { SETTING_LIST, SETTINGS, type SettingKey } from './settings.ts';
 const IMAGE_GOSSIP_BIND = '[0::0]:7946';
 
 /**
- * Loads the configuration from flags, environment and file, in that order of precedence.
+ * Loads the configuration from flags, environment and file, in that order of precedence. Reading, checking, reloading,
+ * the help and the docs all derive from the table in settings.ts (docs/internals/architecture.md, "Add a setting").
+ *
+ * read.ts reads all sources into a `Draft`. This file completes it for the agent, and auth.ts for the auth server. They
+ * are functions of their input, and open no file and look at no process by themselves. Every mistake is reported at
+ * once and only once, also in a value that another source covers. What `--print-config` prints makes the same
+ * configuration when it is given back as `--config`.
  *
  * @returns the configuration, or all problems that were found, grouped by setting
  */

@@ -12,7 +12,12 @@ export const REPORTED_REVOCATION = z.object({
   version: z.number(),
 });
 
-/** The response to `GET /sign-in`, in which an auth server names its mesh, its cluster and its ways to sign in. */
+/**
+ * The response to `GET /sign-in`, in which an auth server names its mesh, its cluster and its ways to sign in.
+ *
+ * In `sources`, the entry for `oidc` tells a client how to log in: `issuer`, `clientId` and, if set, `clientSecret`,
+ * `redirectHost`, `redirectPorts`, `scopes` and `certificateAuthority`.
+ */
 export const SIGN_IN_INFO = z.object({
   mesh: z.string().regex(NAME),
   cluster: z.string().regex(NAME),

@@ -42,7 +42,16 @@ export interface SignInOptions {
   readonly logger: Logger;
 }
 
-/** Registers the routes with which users sign in and out, and get their credentials. */
+/**
+ * Registers the routes with which users sign in and out, and get their credentials.
+ *
+ * A session in a response is `{username, role, namespaces, until, grants, refused, reason, impersonation}`. Each of its
+ * `grants` is `{role, namespaces, until, isElevated}`, and the top-level `role` and `namespaces` repeat the longest
+ * grant. `refused` lists missing roles, each with a `message`.
+ *
+ * A login's `apiServer` contains the `url` and, where needed, `certificateAuthority`, `tlsServerName`, `isPublic` (use
+ * the system's CAs) and `tunnel` (the `url` and `certificateAuthority` to use through a gateway).
+ */
 export function registerSignIn(app: FastifyInstance, { sessions, cluster, issueTicket, logger }: SignInOptions): void {
   const tokens = new TokenAnswers(sessions, logger);
 

@@ -10,6 +10,10 @@ export const ASSERTION_MS = 300_000;
 const ALGORITHM = 'EdDSA';
 const TYPE = 'muster-key+jwt';
 
+/**
+ * The claims of an assertion: `iss` is the user's public key, `aud` the mesh, and `cnf.jkt` the thumbprint of the proof
+ * key.
+ */
 const CLAIMS = z.object({ iss: z.string(), aud: z.string(), iat: z.number(), cnf: z.object({ jkt: z.string() }) });
 
 /**

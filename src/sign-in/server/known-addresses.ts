@@ -57,8 +57,8 @@ export function keepAddresses(context: ServerContext): void {
 }
 
 /**
- * Keeps the gossip addresses of some reachable members in the cluster, so that a new pod finds the mesh while its
- * bootstrap nodes are down (docs/internals/gossip.md, "Known addresses").
+ * Keeps the gossip addresses of some reachable members in the cluster, so that a new pod finds the mesh while it has no
+ * snapshot and its bootstrap nodes are down.
  */
 export class KnownAddresses {
   readonly #options: KnownAddressesOptions;

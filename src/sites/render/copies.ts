@@ -1,6 +1,10 @@
 /**
  * Decides about a site's copies of the files that come with this program. They change only if the site's image names
  * this release. Otherwise whoever has a newer command would roll every auth server with one commit.
+ *
+ * The copies `muster`, `proxy` and `rules.yaml` may therefore come from another release than the files around them. So
+ * the generated `kustomization.yaml` must work with the copies of every release since 0.14.0, and must not change a
+ * site's pods while its copies are kept.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,14 @@
 /**
  * Keeps a folder `generated` equal to a plan. The folder has a list of the files that Muster wrote there, and only
  * those are ever replaced or deleted.
+ *
+ * The list, `files.txt`, has a fixed first line, and then the path of each file. A path enters the list before its file
+ * is written, and leaves after it is deleted, so an interrupted run can be repeated.
+ *
+ * Users keep `sites.yaml` and the folder `sites` in Git, and people with different releases render them. A release
+ * refuses a key of `sites.yaml` that it does not know. Users' own files refer to `generated`, `generated/muster` with
+ * its subfolders, and the ConfigMaps `muster-failover` and `muster-failover-files`, so these must keep their names.
+ * Read copies.ts before you change the generated `kustomization.yaml`.
  */
 import { lstatSync } from 'node:fs';
 import { rename, rm, rmdir, writeFile } from 'node:fs/promises';

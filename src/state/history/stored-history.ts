@@ -1,6 +1,16 @@
 /**
  * The history of outages as the data folder and the state Secret keep it (docs/internals/wire.md, "The history of
  * outages").
+ *
+ * It is gzipped JSON with the fields of `HEAD` and `CONTENT`. Times are Unix milliseconds, and a period that lasts has
+ * no `end`. A history that is damaged, or whose `trust` shows an earlier mesh of the same name, is set aside in the
+ * folder and replaced in the Secret. One of a later format is left alone.
+ *
+ * A release that does not know these optional fields drops them without losing an outage:
+ *
+ * - `earlierCauses` has the earlier reasons of a period of maintenance.
+ * - `isFinal` marks a history that was written at a shutdown. Another agent may still have run since.
+ * - `watch` tells a new pod what is known of up to 64 URLs (stored-watch.ts). It is left out if it alone is too large.
  */
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';

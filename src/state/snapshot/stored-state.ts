@@ -1,4 +1,14 @@
-/** The content of the state Secret (docs/internals/wire.md, "The state Secret"). */
+/**
+ * The content of the state Secret (docs/internals/wire.md, "The state Secret").
+ *
+ * It is gzipped JSON, with bytes in base64. Besides `format`, `mesh`, `writtenAt` and `extension`, it has four lists,
+ * which snapshot.json has too:
+ *
+ * - `records`, each as in `recordShape`.
+ * - `peers`, each a gossip address.
+ * - `localDeaths`, each the id and the time of death of a member that is dead by a local verdict.
+ * - `directives`, each with `kind`, `name`, `version`, `content`, `signer` and `signature`.
+ */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import * as z from 'zod';

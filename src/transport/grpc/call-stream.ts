@@ -53,6 +53,10 @@ interface Waiting {
  *
  * A request that misses its deadline has failed, but the stream stays open: an overloaded peer answers late, and a new
  * stream would only add to its load. `ClientPool` closes the stream after several missed deadlines.
+ *
+ * A refused message gets a gRPC status of its own, and the stream continues unless the bytes were not a
+ * `GossipStepRequest` at all. Agents use unary calls for indirect probes, when tracing needs headers, and when the
+ * other side lacks the stream.
  */
 export class CallStream {
   readonly #connection: StepConnection;

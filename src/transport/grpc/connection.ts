@@ -66,6 +66,9 @@ export interface GrpcConnectionOptions extends PeerSocketOptions {
  *
  * Until the peer has responded, this client sends only a TLS handshake and the first frames of HTTP/2, because an
  * announced address may belong to any host.
+ *
+ * A node also needs its own sockets to tell a refusal from silence, to limit what the other side sends, and to drop a
+ * connection whose certificate expires. This client has no compression, retries or load balancing.
  */
 export class GrpcConnection {
   readonly #authority: string;

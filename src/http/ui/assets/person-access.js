@@ -6,7 +6,7 @@ const AT_ONCE = 3;
 const TIMEOUT_MS = 15_000;
 
 /**
- * docs/sign-in/reference/http-api.md describes this response.
+ * src/sign-in/gateway/proxy/access.ts describes this response.
  *
  * @typedef {{ role?: string, namespaces?: string[] }} Grant
  * @typedef {object} Access

@@ -82,7 +82,22 @@ export type SourceInfo =
   | { readonly type: 'token' | 'key' | 'tailscale' }
   | { readonly type: 'oidc'; readonly issuer: string; readonly clientId: string };
 
-/** Authenticates users. */
+/**
+ * Authenticates users.
+ *
+ * To add a source:
+ *
+ * 1. Implement this interface, using `TailscaleSource` as a model, and add the setting that enables it to
+ *    `hasIdentitySource`.
+ * 2. Add the source to `current` and `loginProblem` in `EffectiveSources`. Take care where you put it: the first source
+ *    that recognises a request decides the outcome, and the users file rejects every bearer token that it does not
+ *    know.
+ * 3. Add it to `SOURCES` in sessions/blocks.ts, so that blocking a user also blocks their tickets. Then give it a
+ *    prefix in impersonation/names.ts. The compiler will not notice if you skip either.
+ * 4. On the client side, extend `SIGN_IN_INFO`, `USER`, `authenticate` and the login page, login.eta. Set
+ *    `isForAllClusters` only if a cluster that receives the credentials cannot replay them to another. If users of your
+ *    source need neither a key nor a token file, update `needsFile` too.
+ */
 export interface IdentitySource {
   /** The name of the source, which its users and their sessions have in the field `source`. */
   readonly name: string;

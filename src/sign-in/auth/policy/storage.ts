@@ -62,6 +62,9 @@ interface StorageOptions {
 /**
  * Stores the directives of an auth server in `DirectiveSet` objects in its cluster. Each write is conditional on the
  * version that was last read and merged, so no replica can bring back an older directive.
+ *
+ * After a restart, the auth server signs nobody in until it has read these objects. Without permission to store them,
+ * it enforces what its agent holds, and the directives last only as long as some agent remembers them.
  */
 export class DirectiveStorage {
   readonly #options: StorageOptions;

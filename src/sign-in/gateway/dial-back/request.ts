@@ -2,6 +2,8 @@
  * The requests that auth servers send to a relay. A request is a `CONNECT` with a statement that the client signs with
  * its mesh certificate, and that is bound to the TLS connection. This authenticates both ends like mutual TLS. Mutual
  * TLS itself is not possible, because browsers use the same port and must not be asked for a certificate.
+ *
+ * The statement travels as `Proxy-Authorization: Muster STATEMENT`, and its binding to the connection prevents replay.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';

@@ -12,6 +12,9 @@
  * 8. Only a person replaces a maintenance that has another reason, and a removal ends it.
  *
  * A command may be interrupted, and repeated later.
+ *
+ * To try new seeds, run `FUZZ_SEED=1000 FUZZ_SEQUENCES=100 npx vitest run admin-model`. If that fails, run it again
+ * with `FUZZ_SHRINK=yes` to get a shorter sequence, and add that sequence to regressions.ts.
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
