@@ -105,16 +105,16 @@ step('policy.md, "Rotate the key": a job with the old key fails, and a late bloc
   const content = blockContent({ blocked: true, subjects: [], since: Date.now() });
   await arriveLate(mesh, old, { kind: 'block', name: 'dave', content });
   expect(await mesh.attempt(page.block(ROTATE, 'status --wait'))).toMatchObject({ code: 3 });
-  await mesh.run(page.block('A late change by the old key'));
+  await mesh.run('muster policy rotate --key acme/policy.key');
   await keepOnly(next);
   await mesh.expectBlocked('dave');
   await mesh.expectIntact();
 });
 
-step('policy.md, "Go back to the old key": the first key signs again', async () => {
+step('a rotation back to the retired key lets it sign again', async () => {
   const first = (await mesh.run('cat acme/policy.retired-*.key')).stdout;
   await obey(mesh, first, await mesh.read('acme/policy.key'));
-  await mesh.run(page.block('Go back to the old key'));
+  await mesh.run('mv acme/policy.retired-*.key acme/policy.next.key && muster policy rotate');
   await keepOnly(first);
   expect(await runJob(page.block('Apply from Git and CI', 'apply'), first)).toMatchObject({ code: 0 });
   await mesh.expectIntact();

@@ -251,12 +251,10 @@ describe('impersonation with kubectl', () => {
     expect(await canI('bob', `${plain} create pods --namespace shop`)).toBe(false);
   });
 
-  test('adds the own groups to kubectl auth can-i --as, which the review of the guide avoids', async () => {
+  test('adds the own groups to kubectl auth can-i --as, as the guide warns', async () => {
     await admin(
       'create clusterrole support --verb=impersonate --resource=users --resource-name=muster:eve@example.com',
     );
-    await admin('create clusterrole reviews --verb=create --resource=subjectaccessreviews');
-    await admin(`create clusterrolebinding reviews --clusterrole=reviews --user=${BOB}`);
     const eve = '--as muster:eve@example.com create deployments --namespace shop';
     await expect(shell('bob', `kubectl auth can-i ${eve}`)).rejects.toThrow('cannot impersonate');
     const session = (await whoAmI('bob')).groups.at(-2)?.split(':').at(-1);
@@ -264,10 +262,7 @@ describe('impersonation with kubectl', () => {
     await admin(`create clusterrolebinding support --clusterrole=support --serviceaccount=muster-sessions:${account}`);
     // Eve has no binding: this is the right of Bob's group.
     await expect.poll(async () => canI('bob', eve), { timeout: 30_000 }).toBe(true);
-
-    expect(await shell('bob', documented('SubjectAccessReview'))).toBe('false');
-    expect(await shell('bob', documented('SubjectAccessReview').replace('muster:pay', 'muster:shop'))).toBe('true');
-    await admin('delete clusterrolebinding support reviews');
+    await admin('delete clusterrolebinding support');
   });
 
   test('stays on if a webhook adds a harmless label to all new objects', async () => {

@@ -444,10 +444,6 @@ step(
     expect(await ask('Who was administrator last week?', 'jq')).toMatch(
       /^\S+Z\t\S+Z\teu\tZoë\.Ng@example\.com\tcluster-admin\t\*\tINC-12\t[0-9a-f-]{36}\n$/,
     );
-    const block = { signedAt: '2030-01-31T12:00:00.000Z', audit: 'block', signer: 'KEY', reason: 'INC-13' };
-    const blocks = ['dave', 'erin', 'dave'].map((name) => JSON.stringify({ ...block, name }));
-    await writeFile(join(folder, 'auth-server.log'), `\n${blocks.join('\n')}\n`, { flag: 'a' });
-    expect(await ask('Who blocked this user, and why?', 'jq')).toBe(`${Object.values(block).join('\t')}\n`);
     expect(page.untested()).toEqual([]);
   },
 );

@@ -136,7 +136,7 @@ describe('the Helm chart', () => {
     const cwd = await mkdtemp(join(folder, 'tailscale-'));
     const path = (name: string): string => join(cwd, name);
     await writeFile(path('tailscale.yaml'), codeBlock(page, heading, 'yaml'));
-    await writeFile(path('tka.yaml'), codeBlock(page, 'Coming from TKA', 'yaml'));
+    await writeFile(path('tka.yaml'), 'auth: { tailscale: { capability: specht-labs.de/cap/tka } }');
     // The invitation changes the cluster's entry, so it gets a folder of its own.
     await cp(join(folder, 'acme'), path('acme'), { recursive: true });
     const [invitation = [], upgrade = []] = codeBlock(page, heading, 'sh')
