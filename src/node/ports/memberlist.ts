@@ -24,7 +24,9 @@ import type { MusterNode } from '../muster-node.ts';
  */
 const NOTHING: NodeMetadata = Object.freeze({ apiEndpoint: '', apiPort: 0, labels: Object.freeze({}) });
 
-type OwnService = Pick<ServiceMonitor, 'isFirstCheckOpen'> & Partial<Pick<ServiceMonitor, 'pod' | 'publicResult'>>;
+interface OwnService extends Pick<ServiceMonitor, 'isFirstCheckOpen'>, Partial<Pick<ServiceMonitor, 'publicResult'>> {
+  readonly pod?: Pick<ServiceMonitor['pod'], 'findings' | 'reliesOnCalls' | 'tellSiblings'>;
+}
 
 /**
  * Creates the memberlist that API clients read, with a verdict on each member, and subscribes it to the node's changes.

@@ -51,12 +51,14 @@ export async function startAgent(keys: readonly string[], flags: FlagValues = {}
     current: () => config,
     meshCa: () => undefined,
   });
-  const service = {
-    isFirstCheckOpen: false,
+  const pod = {
+    reliesOnCalls: false,
+    tellSiblings: () => undefined,
     get findings() {
       return isCopy?.() === true ? { isCopy: true, lastCheckFailure: undefined, othersMayDiffer: false } : undefined;
     },
   };
+  const service = { isFirstCheckOpen: false, pod };
   const list = judgedListOf(node, config, service, { warnings: () => [] });
   const http = await HttpServer.open(config, {
     ...shared,

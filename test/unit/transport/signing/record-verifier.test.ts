@@ -81,7 +81,8 @@ describe('records from peers in a mesh with certificates', () => {
     await take(delta);
     const last = passed.at(-1);
     const accepted = last?.kind === 'diffReceived' ? last.message.delta : [];
-    return [...accepted.map(({ id }) => id), ...refused.splice(0).map(({ reason }) => reason)];
+    // Several threads verify the records, so their order varies.
+    return [...accepted.map(({ id }) => id).toSorted(), ...refused.splice(0).map(({ reason }) => reason)];
   }
 
   it('are marked if they are of this node and have an older or newer certificate than it', async () => {
