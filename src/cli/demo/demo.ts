@@ -88,10 +88,14 @@ async function present({ fleet, servers, nodes, hasKeys, request, output, ended 
       const show = new DemoShow(fleet, servers, screen, () => finish.abort());
       closeKeys = readKeys((command) => show.take(command));
     }
+    servers.onToggle((name, fails) => {
+      display.did(name, fails ? 'failure' : 'repair');
+      display.say(`the login server of ${name} ${fails ? 'now fails with the status 500' : 'is repaired'}`);
+    });
     const isNoneLeft = (): boolean => !hasKeys && nodes.every((node) => node.process === 'ended');
     for (const node of nodes) {
       node.onUnexpectedEnd = (how) => {
-        screen?.did(node.cluster.name, 'end');
+        display.did(node.cluster.name, 'end');
         display.say(`the agent of ${node.cluster.name} (pid ${node.pid}) exited: ${how}`);
         if (isNoneLeft()) finish.abort();
       };

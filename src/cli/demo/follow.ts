@@ -83,6 +83,6 @@ async function ask(node: DemoNode, signal: AbortSignal): Promise<PollResult | un
     fetchMemberlist(agent, {}, options),
     fetchServices(agent, { prefer: [DEMO_PREFER] }, options),
   ]);
-  const services = usable.ok ? usable.value.value.map(({ id }) => id) : undefined;
+  const services = usable.ok ? usable.value.value : undefined;
   return list.ok ? { condition: 'answers', members: list.value.members, services } : undefined;
 }

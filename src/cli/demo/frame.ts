@@ -2,6 +2,7 @@ import type { ShownState } from '../../memberlist/verdict/member-state.ts';
 import { styled } from '../../platform/observability/colors.ts';
 import { stateStyle, truncated } from '../terminal/table.ts';
 import { counted, visible } from '../terminal/text.ts';
+import { clientsText } from './clients.ts';
 import { demoTable, OUTBOUND_MARK, orderText, relaysText, type View } from './view.ts';
 
 /** The content of the demo's screen. */
@@ -28,12 +29,12 @@ export interface Canvas {
 
 const MOST_EVENTS = 7;
 const FEWEST_EVENTS = 2;
-const FEWEST_ROWS = 3;
+const FEWEST_ROWS = 2;
 /**
- * The number of lines that every frame needs: title, table heading, services, details, keys, four blank lines, and the
- * line of the cursor.
+ * The number of lines that every frame needs: title, table heading, clients, services, details, keys, four blank lines,
+ * and the line of the cursor.
  */
-const FIXED_LINES = 10;
+const FIXED_LINES = 11;
 
 const KEYS = ['↑↓ choose', 's server', 'k kill', 'p pause', 'c cut off', 'r restart', 'l relabel', '? help', 'q quit'];
 const HELP = [
@@ -68,6 +69,7 @@ export function frameLines({ views, events, keys }: Scene, { columns, rows, colo
     ...windowOf(table, keys.chosen, tableRows, columns),
     ...footnotes.map((line) => styled(fit(line), 'faint', color)),
     '',
+    styled(fit(visible(clientsText(views) ?? '')), 'title', color),
     fit(visible(orderText(views, columns) ?? '')),
     styled(fit(keys.details), 'faint', color),
     '',

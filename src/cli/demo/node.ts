@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import * as z from 'zod';
 import { parseJson } from '../../base/json.ts';
 import { err, ok, type Result } from '../../base/result.ts';
+import { DEMO_VARIABLE } from '../../platform/process/demo-agent.ts';
 import { visible } from '../terminal/text.ts';
 import { DEMO_MESH } from './certificates.ts';
 import type { DemoCluster } from './clusters.ts';
@@ -116,7 +117,7 @@ export class DemoNode {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       detached: true,
       windowsHide: true,
-      env: { ...withoutSettings(process.env), ...certificate },
+      env: { ...withoutSettings(process.env), ...certificate, [DEMO_VARIABLE]: String(process.pid) },
     });
     let stderr = '';
     child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {

@@ -1,7 +1,9 @@
 import { FullScreen } from '../terminal/full-screen.ts';
 import type { StandardOutput } from '../terminal/standard-output.ts';
+import type { ActionName } from './action.ts';
 import { DEMO_PREFER } from './clusters.ts';
 import { type DemoDisplay, stamped } from './display.ts';
+import { FailoverStory } from './failover-story.ts';
 import { frameLines } from './frame.ts';
 import { Choice } from './keys.ts';
 import type { DemoNode } from './node.ts';
@@ -25,6 +27,7 @@ export class DemoScreen implements DemoDisplay {
   readonly #screen: FullScreen;
   readonly #timer: NodeJS.Timeout;
   readonly #story = new DemoStory();
+  readonly #failover = new FailoverStory();
   #views: readonly View[] = [];
   #events: readonly string[] = [];
   #isOpen = true;
@@ -46,8 +49,8 @@ export class DemoScreen implements DemoDisplay {
     return node;
   }
 
-  /** Records an action on a cluster. Reported delays are measured from now. */
-  did(cluster: string, action: string): void {
+  did(cluster: string, action: ActionName): void {
+    this.#failover.did(cluster, action, performance.now());
     this.#story.did(cluster, action, performance.now());
   }
 
@@ -60,6 +63,8 @@ export class DemoScreen implements DemoDisplay {
 
   update(views: readonly View[]): void {
     this.#views = views;
+    // A failover is so short that its time must not include the gathering.
+    this.#add(this.#failover.saw(views, performance.now()));
     this.#gathering ??= setTimeout(() => this.#look(), GATHER_MS);
   }
 

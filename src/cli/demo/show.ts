@@ -1,4 +1,5 @@
 import { patchLabels } from '../../remote/agent-api.ts';
+import type { ActionName } from './action.ts';
 import type { Fleet } from './fleet.ts';
 import type { DemoAction, DemoCommand } from './keys.ts';
 import { type DemoNode, StartFailed } from './node.ts';
@@ -70,10 +71,7 @@ export class DemoShow {
   }
 
   readonly #actions: Readonly<Record<DemoAction, (node: DemoNode, name: string) => void | Promise<void>>> = {
-    server: (_node, name) => {
-      if (!this.#servers.toggle(name)) return this.#report(name, 'repair', `repaired the server of ${name}`);
-      this.#report(name, 'failure', `${name}'s server fails: UNKNOWN in 10 s, NOT_READY in 32 s`);
-    },
+    server: (_node, name) => this.#servers.toggle(name),
     kill: (node, name) => {
       if (node.process === 'ended') return this.#screen.say(`${name} is not running; press r to restart it`);
       const { pid } = node;
@@ -111,14 +109,16 @@ export class DemoShow {
     },
     relabel: async (node, name) => {
       const tier = this.#nextTier(node);
+      // The other agents may have the label before the response arrives.
+      this.#screen.did(name, 'relabel');
       const outcome = await patchLabels({ url: node.addresses.http }, { tier });
       if (!outcome.ok) return this.#screen.say(`cannot relabel ${name}: ${outcome.error.message}`);
       this.#tiers.set(node, tier);
-      this.#report(name, 'relabel', `${name} now has the label tier=${tier}`);
+      this.#screen.say(`${name} now has the label tier=${tier}`);
     },
   };
 
-  #report(name: string, action: string, line: string): void {
+  #report(name: string, action: ActionName, line: string): void {
     this.#screen.did(name, action);
     this.#screen.say(line);
   }

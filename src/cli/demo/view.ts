@@ -1,7 +1,7 @@
 import { type ShownState, shownState } from '../../memberlist/verdict/member-state.ts';
 import { CATEGORIES } from '../../memberlist/verdict/verdict.ts';
 import type { Style } from '../../platform/observability/colors.ts';
-import type { ListedMember } from '../../remote/agent-api.ts';
+import type { ListedMember, ListedServices } from '../../remote/agent-api.ts';
 import { type Cell, type Column, renderTable, stateStyle } from '../terminal/table.ts';
 import type { DemoCluster } from './clusters.ts';
 import type { ProcessState } from './node.ts';
@@ -15,8 +15,8 @@ export interface View {
   readonly condition: 'asked' | 'answers' | 'silent' | 'ended';
   /** The latest memberlist; empty before the first response. */
   readonly members: readonly ListedMember[];
-  /** The ids in the agent's `/services`; undefined if that request has failed. */
-  readonly services?: readonly string[] | undefined;
+  /** The agent's `/services`; undefined if that request has failed. */
+  readonly services?: ListedServices | undefined;
 }
 
 /** The states, from best to worst. */
@@ -71,7 +71,7 @@ export function relaysText(views: readonly View[]): string | undefined {
 export function orderText(views: readonly View[], columns = Number.POSITIVE_INFINITY): string | undefined {
   const view = observers(views).find(({ services }) => services !== undefined);
   if (view?.services === undefined) return undefined;
-  const order = view.services.join(' ') || 'none';
+  const order = view.services.map(({ id }) => id).join(' ') || 'none';
   const line = `/services at ${view.cluster.name}: ${order}`;
   return line.length <= columns ? line : `/services: ${order}`;
 }
@@ -132,8 +132,11 @@ export function demoTable(
   return renderTable(COLUMNS, rows, options);
 }
 
+/** A service is still `READY` for some seconds after clients have left it, and while it is held back. */
 function serviceCell(member: ListedMember | undefined): Cell {
-  const text = member?.service?.status ?? 'UNKNOWN';
+  const { status: text = 'UNKNOWN', responds, heldBack } = member?.service ?? {};
+  if (text === 'READY' && responds === false) return { text: 'URL fails', style: 'bad' };
+  if (heldBack === true) return { text: 'held back', style: 'warning' };
   if (text === 'UNKNOWN') return { text, style: 'faint' };
   return { text, style: text === 'READY' ? 'good' : 'bad' };
 }

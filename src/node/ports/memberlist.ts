@@ -14,6 +14,7 @@ import type { MemberSource } from '../../memberlist/port/port.ts';
 import type { LocalFindings, SourceMember } from '../../memberlist/verdict/source-member.ts';
 import { type EffectiveConfig, toGossipConfig } from '../../platform/config/effective.ts';
 import { probeUrl } from '../../platform/net/url-probe.ts';
+import { isDemoAgent } from '../../platform/process/demo-agent.ts';
 import { metadataOf } from '../../wire/metadata.ts';
 import { isReadyQuestioned } from '../../wire/replica-notes.ts';
 import type { MusterNode } from '../muster-node.ts';
@@ -23,6 +24,12 @@ import type { MusterNode } from '../muster-node.ts';
  * merged.
  */
 const NOTHING: NodeMetadata = Object.freeze({ apiEndpoint: '', apiPort: 0, labels: Object.freeze({}) });
+
+/**
+ * The address that an agent of the demo passes to {@link probeUrl} as its own, which allows loopback URLs. The demo's
+ * outbound agent advertises only a placeholder, so it would request none of the demo's servers, and fail over late.
+ */
+const DEMO_ADDRESS = isDemoAgent() ? '127.0.0.1:7946' : undefined;
 
 interface OwnService extends Pick<ServiceMonitor, 'isFirstCheckOpen'>, Partial<Pick<ServiceMonitor, 'publicResult'>> {
   readonly pod?: Pick<ServiceMonitor['pod'], 'findings' | 'reliesOnCalls' | 'tellSiblings'>;
@@ -81,7 +88,9 @@ export function judgedListOf(
   };
   const requester: UrlRequester = {
     probe: (url, timeoutMs, report, avoidsCache) =>
-      void probeUrl(url, node.address, timeoutMs, avoidsCache).then(({ cause: _cause, ...reply }) => report(reply)),
+      void probeUrl(url, DEMO_ADDRESS ?? node.address, timeoutMs, avoidsCache).then(({ cause: _cause, ...reply }) =>
+        report(reply),
+      ),
     after: (ms, run) => void setTimeout(run, ms).unref(),
   };
   const list = new JudgedMemberlist(source, {

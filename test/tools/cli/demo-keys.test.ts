@@ -88,6 +88,16 @@ describe.concurrent('muster demo on a terminal', () => {
     await expectRestored(terminal);
   });
 
+  test('says that clients get the standby after s, and the primary again after a second s', async (context) => {
+    const terminal = await formedDemo(context, 3);
+    await terminal.shows(/Clients get the primary prod-eu-west in all 3 clusters/, HANG_MS);
+    await press(terminal, 's', /\d\.\d s after the failure: clients get prod-us-east in all 3 clusters/, START_MS);
+    await terminal.shows(/Clients get the standby prod-us-east in all 3 clusters/, HANG_MS);
+    await press(terminal, 's', /\d\.\d s after the repair: clients get prod-eu-west in all 3 clusters/, START_MS);
+    terminal.press('q');
+    await expectRestored(terminal);
+  });
+
   test('cuts the network of a cluster in both directions, and restores it', async (context) => {
     const { terminal, pids } = await startDemo(context);
     await press(terminal, 'c', /cut off prod-ap-tokyo/);

@@ -1,5 +1,6 @@
 import { demoClusters } from '../../../../src/cli/demo/clusters.ts';
 import type { View } from '../../../../src/cli/demo/view.ts';
+import type { ListedServices } from '../../../../src/remote/agent-api.ts';
 import { listed } from '../fixture.ts';
 
 /** Changes to a HEALTHY member with its first labels; `null` removes it from the list. */
@@ -29,4 +30,9 @@ export function showing(views: readonly View[], by: readonly number[], name: str
 /** The same views, with one of them changed. */
 export function changed(views: readonly View[], at: number, change: Partial<View>): View[] {
   return views.map((view, index) => (index === at ? { ...view, ...change } : view));
+}
+
+/** The entries of `/services` with these ids. */
+export function entries(ids: readonly string[], marks: Partial<ListedServices[number]> = {}): ListedServices {
+  return ids.map((id) => ({ url: `https://${id}.example.com`, labels: {}, ...marks, id }));
 }

@@ -1,7 +1,7 @@
 import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import { frameLines, type Scene } from '../../../../src/cli/demo/frame.ts';
-import { changed, fleetViews, showing } from './fixture.ts';
+import { changed, entries, fleetViews, showing } from './fixture.ts';
 
 const KEYS = { chosen: 0, details: 'prod-eu-west: its page is http://127.0.0.1:41234/, its pid 1', help: false };
 const EVENTS = Array.from(
@@ -79,16 +79,28 @@ describe('the screen of the demo', () => {
 
   it('shows a failed server beside its healthy agent, and the services of an agent that is not cut off', () => {
     const failed = showing(fleetViews(3), [0, 1, 2], 'prod-ap-tokyo', { service: { status: 'NOT_READY' } });
-    const cut = changed(failed, 0, { isCut: true, services: ['prod-eu-west'] });
-    const lines = plain({ views: changed(cut, 1, { services: ['prod-us-east', 'prod-eu-west'] }) }, 80, 24);
+    const cut = changed(failed, 0, { isCut: true, services: entries(['prod-eu-west']) });
+    const lines = plain({ views: changed(cut, 1, { services: entries(['prod-us-east', 'prod-eu-west']) }) }, 80, 24);
     expect(lines[5]).toMatch(/prod-ap-tokyo .* NOT_READY +running +HEALTHY +3 HEALTHY$/);
+    expect(lines).toContain('Clients get the standby prod-us-east in 1 of 3 clusters');
     expect(lines).toContain('/services at prod-us-east: prod-us-east prod-eu-west');
     expect(plain({ views: changed(failed, 0, { services: [] }) })).toContain('/services at prod-eu-west: none');
   });
 
+  it.each([
+    [{ responds: false }, 'URL fails'],
+    [{ heldBack: true }, 'held back'],
+    [{}, 'READY'],
+  ])('shows a READY service with %j as "%s"', (marks, text) => {
+    const views = showing(fleetViews(3), [0, 1, 2], 'prod-ap-tokyo', { service: { status: 'READY', ...marks } });
+    expect(plain({ views })[5]).toMatch(new RegExp(` ${text} +running `));
+  });
+
   it('shows all five services in 80 columns', () => {
     const services = fleetViews(5).map(({ cluster }) => cluster.name);
-    expect(plain({ views: changed(fleetViews(5), 0, { services }) }, 80)).toContain(`/services: ${services.join(' ')}`);
+    expect(plain({ views: changed(fleetViews(5), 0, { services: entries(services) }) }, 80)).toContain(
+      `/services: ${services.join(' ')}`,
+    );
   });
 
   it('marks the outbound cluster, and names its relays in a line that stays when its agent ends', () => {

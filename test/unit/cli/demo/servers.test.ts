@@ -19,8 +19,14 @@ test('a login server fails alone, until it is mended', async () => {
   onTestFinished(() => servers.close());
   const paths = ['prod-eu-west/login', 'prod-eu-west/readyz', 'prod-eu-west-2/login', 'mars/login'];
   const statuses = async () => Promise.all(paths.map(async (path) => (await fetch(`${servers.url}/${path}`)).status));
-  expect(servers.toggle('prod-eu-west')).toBe(true);
+  const toggles: unknown[] = [];
+  servers.onToggle((...toggle) => toggles.push(toggle));
+  servers.toggle('prod-eu-west');
   expect(await statuses()).toEqual([500, 200, 200, 404]);
-  expect(servers.toggle('prod-eu-west')).toBe(false);
+  await fetch(`${servers.url}/prod-eu-west/login`, { method: 'POST' });
   expect(await statuses()).toEqual([200, 200, 200, 404]);
+  expect(toggles).toEqual([
+    ['prod-eu-west', true],
+    ['prod-eu-west', false],
+  ]);
 });

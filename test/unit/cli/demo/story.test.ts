@@ -81,15 +81,15 @@ describe('the event log of the demo', () => {
     ['paused', { process: 'paused' }],
   ])('ignores the memberlist of an agent that is %s, until it matches the others again', (_what, away) => {
     const story = begun();
-    story.did(TOKYO, 'harm', 0);
+    story.did(TOKYO, 'cut', 0);
     const itself = showing(changed(formed, 2, away), [2], 'prod-eu-west', DEAD);
     const apart = showing(itself, [0, 1], TOKYO, DEAD);
-    expect(story.saw(apart, 9_000)).toEqual([`9.0 s after the harm: ${TOKYO} is DEAD everywhere`]);
+    expect(story.saw(apart, 9_000)).toEqual([`9.0 s after the cut: ${TOKYO} is DEAD everywhere`]);
     const back = changed(apart, 2, { isCut: false, process: 'running' });
     expect(story.saw(back, 10_000)).toEqual([]);
     expect(story.saw(formed, 11_000)).toEqual([
-      `11.0 s after the harm: ${TOKYO} is HEALTHY everywhere`,
-      `11.0 s after the harm: ${TOKYO} agrees with the others`,
+      `11.0 s after the cut: ${TOKYO} is HEALTHY everywhere`,
+      `11.0 s after the cut: ${TOKYO} agrees with the others`,
     ]);
   });
 
