@@ -69,6 +69,22 @@ test.each([
   expect(await tab.tooWide()).toEqual([]);
 });
 
+test('an API endpoint has a label, and wraps at a dot rather than within the name of a region', async () => {
+  const { page } = await open(sidecarFleet(), 1_440);
+  const endpoints = await page.evaluate<{ label: string; lines: number; nameLines: number }[]>(`
+    [...document.querySelectorAll('tbody th small:has(> .machine)')].map((box) => {
+      const linesOf = (node) => {
+        const range = document.createRange();
+        range.selectNodeContents(node);
+        return Math.round(range.getBoundingClientRect().height / parseFloat(getComputedStyle(box).lineHeight));
+      };
+      const label = getComputedStyle(box, '::before').content;
+      return { label, lines: linesOf(box), nameLines: linesOf(box.querySelector('i')) };
+    })`);
+  expect(endpoints.some(({ lines }) => lines > 1)).toBe(true);
+  for (const endpoint of endpoints) expect(endpoint).toMatchObject({ label: '"API: "', nameLines: 1 });
+});
+
 test('columns that are the same in every row give way to the service, except in a wide window', async () => {
   const tab = await open(fewSidecars(), 1_280);
   expect(await headings(tab)).toEqual(['Cluster', 'Health', 'Last 24 h', 'Service', 'Labels', 'Last seen']);

@@ -19,6 +19,7 @@ export async function getList(app: App, query = '') {
 /** The text of an HTML fragment, as a reader sees it. */
 export function text(html: string): string {
   return html
+    .replaceAll(/<i>([^<]*)<\/i>/g, '$1')
     .replaceAll(/<[^>]*>/g, ' ')
     .replaceAll(/\s+/g, ' ')
     .trim();

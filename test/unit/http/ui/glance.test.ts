@@ -57,7 +57,7 @@ test('the problems come with cause and time, the worst first', async () => {
 
 test('a link that others bridge is named', async () => {
   const page = await pageOf([SELF, member('far', { reachability: 'indirect', lastError: 'no route' })]);
-  expect(text(page)).toContain('Broken links self reaches far only through others (no route)');
+  expect(text(page)).toContain('Blocked connections self reaches far only through others (no route)');
 });
 
 /** The headings of the grid's groups. */
