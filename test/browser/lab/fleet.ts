@@ -73,6 +73,32 @@ export function sidecarFleet(): SourceMember[] {
   });
 }
 
+/** Five login clusters as the standby sees them. The primary's server has failed nine minutes ago. */
+export function loginFleet(): SourceMember[] {
+  const since = unixMillis(NOON - 9 * MINUTE);
+  const failure = { status: 'NOT_READY', since, message: 'the health check returned 503' } as const;
+  const roles: Readonly<Record<string, string>> = { eu: 'primary', us: 'standby' };
+  return ['ap', 'au', 'eu', 'sa', 'us'].map((region, index) => {
+    const role = roles[region];
+    return member(`prod-${region}`, {
+      isLocal: role === 'standby',
+      since: NOON - 9 * DAY,
+      lastSeen: role === 'standby' ? NOON : NOON - 700 * (index + 1),
+      certificateExpiresAt: unixMillis(NOON + 300 * DAY),
+      decoded: {
+        apiEndpoint: '',
+        labels: { region, ...(role && { role }) },
+        ...(role && { annotations: { runbook: `https://wiki.example.com/runbooks/login-${region}` } }),
+        serviceUrl: `https://login.${region}.example.com`,
+        service: role === 'primary' ? failure : READY,
+        hasAuthServer: false,
+        kubernetesVersion: 'v1.34.1',
+        musterVersion: version,
+      },
+    });
+  });
+}
+
 const UNAVAILABLE: Condition = { kind: 'failure', cause: 'its server returned 503' };
 const BRIEF: Condition = { kind: 'failure', cause: 'its server failed the health check' };
 
