@@ -17,9 +17,10 @@ export function servingViews(views: readonly View[]): readonly View[] {
 
 /** The servers that clients get, the most common first. It is empty if no agent has returned `/services`. */
 export function sharesOf(views: readonly View[]): readonly Share[] {
-  const groups = Map.groupBy(servingViews(views), ({ services: [first] = [] }) =>
-    first === undefined || first.responds === false ? NO_SERVER : first.id,
-  );
+  const groups = Map.groupBy(servingViews(views), ({ services }) => {
+    const first = services?.at(0);
+    return first === undefined || first.responds === false ? NO_SERVER : first.id;
+  });
   return [...groups]
     .map(([server, group]) => ({ server, clusters: group.length }))
     .toSorted((a, b) => b.clusters - a.clusters);
