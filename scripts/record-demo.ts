@@ -10,7 +10,7 @@ import { demoSvg, type Frame } from './demo-svg.ts';
 
 const FILE = 'docs/images/demo.svg';
 const COLUMNS = 104;
-const ROWS = 23;
+const ROWS = 24;
 const LOOK_MS = 100;
 const PATIENCE_MS = 60_000;
 
@@ -34,10 +34,10 @@ try {
   await seen(/all 5 clusters see 5 HEALTHY,/);
   await delay(2_500);
   press('s');
-  await seen(/service of prod-eu-west is UNKNOWN/);
-  await delay(2_500);
+  const failover = await seen(/\S+ s after the failure: clients get prod-us-east in all 5 clusters/);
+  await delay(5_000);
   press('s');
-  await seen(/service of prod-eu-west is READY/);
+  await seen(/after the repair: clients get prod-eu-west in all 5 clusters/);
   await delay(2_500);
   press('3');
   await delay(1_200);
@@ -50,6 +50,8 @@ try {
   look();
   const duration = performance.now() - beganAt;
   writeFileSync(FILE, demoSvg(frames, duration, COLUMNS, 'npm run demo'));
+  // A busy machine can make the failover look slower than it is.
+  process.stdout.write(`Recorded "${failover}". About a second is typical.\n`);
 } finally {
   clearInterval(camera);
   press('q');
@@ -85,13 +87,19 @@ function press(key: string): void {
   tmux('send-keys', '-t', 'demo', key);
 }
 
-async function seen(what: RegExp): Promise<void> {
+function screenText(): string {
+  return stripVTControlCharacters(frames.at(-1)?.lines.join('\n') ?? '');
+}
+
+/** Waits until the screen matches, and returns the matching text. */
+async function seen(what: RegExp): Promise<string> {
   await eventually({
     what: `the demo shows ${what}`,
     deadlineMs: PATIENCE_MS,
-    read: () => stripVTControlCharacters(frames.at(-1)?.lines.join('\n') ?? ''),
+    read: screenText,
     until: (text) => what.test(text),
   });
+  return what.exec(screenText())?.[0] ?? '';
 }
 
 /** The server of tmux ends with its last session. */

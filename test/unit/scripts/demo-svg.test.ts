@@ -50,10 +50,11 @@ describe('a recording as SVG', () => {
 describe('the recording in the documentation', () => {
   const svg = readFileSync('docs/images/demo.svg', 'utf8');
 
-  it('shows a server that fails and a member that dies and returns, in less than 300 kB', () => {
+  it('shows a failover and a member that dies and returns, in less than 300 kB', () => {
     expect(svg.length).toBeLessThan(300_000);
-    for (const what of ['SUSPECTED_DEAD', 'DEAD', 'HEALTHY', 'killed prod-ap-tokyo', 'server fails', '/services at'])
+    for (const what of ['SUSPECTED_DEAD', 'DEAD', 'HEALTHY', 'killed prod-ap-tokyo', '/services at'])
       expect(svg).toContain(what);
+    expect(svg).toMatch(/s after the failure: clients get prod-us-east in all 5 clusters/);
   });
 
   it('has no scripts and loads nothing', () => {
