@@ -49,6 +49,8 @@ test('public check: a broken primary stays out across failed lookups and a 429, 
   primary.nginx.respondWith('the server');
   await untilListed([...primary.pods, ...standby.pods], BOTH_HEALTHY);
   await respondTwice(sites, 401);
+  // A 401 ends a fault only at an agent that has seen it before, and agents request a URL less often than its check.
+  await keepUp(WATCH_MS);
   primary.nginx.respondWith(503);
   await untilListed(standby.pods, 'standby');
   const refusals = () => Math.max(...primary.hosts.map((host) => primary.nginx.checksOf(host, 401)));
