@@ -9,7 +9,8 @@ import { allHealthy } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
 
 const COMMAND = codeBlock('operate/tuning.md', 'Gossip settings', 'sh', '--gossip-schedule');
-const FLAGS = COMMAND.trim().split(' ').slice(2);
+const [NO_RETENTION = ''] = /--dead-retention[^`]+/.exec(readFileSync('docs/operate/tuning.md', 'utf8')) ?? [];
+const FLAGS = [...COMMAND.trim().split(' ').slice(2), ...NO_RETENTION.split(' ')];
 
 /** The parts of a line of `muster agent --record` that show whom the agent has called. */
 interface Step {
