@@ -65,7 +65,7 @@ function agentSections(): readonly string[] {
     const group = settings.filter((setting) => headingOf(setting) === heading);
     return section(heading, group, WITH_MEANING);
   });
-  const formats = Object.entries(FORMATS).map(([name, text]) => `- **${name}:** ${text}\n`);
+  const formats = Object.entries(FORMATS).map(([name, text]) => `- ${name}: ${text}\n`);
   return [...tables, `## Formats\n\n${formats.join('')}`];
 }
 

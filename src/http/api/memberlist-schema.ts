@@ -77,6 +77,12 @@ const WATCH_EVENT = {
 
 export const MEMBERLIST_SCHEMA: FastifySchema = {
   summary: 'Lists all members, sorted by id, or watches them',
+  description:
+    'An `EventSource` gives up after an error status, so it gets one only for a refused credential or a wrong ' +
+    'request. Where other requests get 408, 429 or a server error, as while the agent restarts, a watch that accepts ' +
+    'only `text/event-stream` gets `ENDED` with the reason `unavailable`. To get the error and its cause instead, ' +
+    "accept `application/json` too. Once the agent's certificate has expired, the memberlist returns 503, unless " +
+    'you send `Cache-Control: max-stale` because you prefer an outdated list to none.',
   tags: ['members'],
   querystring: {
     type: 'object',

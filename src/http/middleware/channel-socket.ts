@@ -113,8 +113,8 @@ export function registerChannels(app: FastifyInstance, options: ChannelOptions):
 }
 
 /**
- * A WebSocket with channels. Each message of the server is JSON in an envelope (docs/reference/http-api.md,
- * "WebSocket").
+ * A WebSocket with channels. Each message of the server is JSON in an envelope, which the description of `/ws` in the
+ * OpenAPI document explains.
  */
 export class ChannelSocket {
   readonly #id = randomUUID();

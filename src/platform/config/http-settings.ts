@@ -45,7 +45,7 @@ export const HTTP_SETTINGS = {
     flag: '--http-oidc-issuer',
     kind: WEB_URL,
     summary: 'Issuer of the JWTs that are accepted as bearer tokens, exactly as in their iss claim.',
-    advice: 'Needs --http-oidc-audience.',
+    advice: 'Needs --http-oidc-audience. Every valid token with an asymmetric signature can read.',
   },
   'http.oidc.audience': {
     flag: '--http-oidc-audience',

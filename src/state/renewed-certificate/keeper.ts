@@ -224,7 +224,7 @@ export class RenewedCertificateKeeper {
         logger.warn(
           // The code says "extension", because people search their logs for it.
           { code: 'EXTENSION_NOT_STORED', problem: rawMessageOf(error) },
-          'cannot save the renewed certificate in the data directory',
+          'cannot save the renewed certificate in the data directory, so a restart may bring the old one back',
         ),
       );
   }

@@ -1,12 +1,11 @@
 // @module-tag external
-/** Runs the Terraform recipe of docs/use/integrations.md with OpenTofu, against a real agent. */
+/** Runs examples/terraform.tf and the steps of docs/use/integrations.md with OpenTofu, against a real agent. */
 
 import { execFile } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { codeBlock } from '../../cluster/lab/manual.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { allHealthy } from '../../helpers/node/agent-process.ts';
@@ -28,7 +27,8 @@ test('Terraform destroys nothing when a cluster leaves the list', { timeout: 20 
   const eu = await member('prod-eu', 'prod', '--join', us.gossip);
   await us.waitFor(allHealthy('prod-eu', 'prod-us'), HANG_MS, 'both clusters');
 
-  await writeFile(join(cwd, 'main.tf'), codeBlock(PAGE, 'Terraform', 'hcl').replace('127.0.0.1:7980', us.http));
+  const example = await readFile('examples/terraform.tf', 'utf8');
+  await writeFile(join(cwd, 'main.tf'), example.replace('127.0.0.1:7980', us.http));
   await writeFile(join(cwd, 'provider.tf'), PROVIDER);
   const shell = async (script: string) =>
     run('bash', ['-ec', `terraform() { "$TOOLS/bin/tofu" "$@"; }; ${script}`], {

@@ -129,6 +129,9 @@ const SCHEMAS = {
   },
   replace: {
     summary: 'Replaces the metadata of this agent',
+    description:
+      'A change lasts until you edit the same setting in the configuration, and survives a restart only with a data ' +
+      'folder. If the agent cannot write there, the response has `X-Warning-Code: NOT_STORED`. The same holds for PATCH.',
     tags,
     body: metadataBody,
     response: { 200: MEMBER },

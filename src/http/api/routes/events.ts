@@ -39,6 +39,11 @@ function eventJson({ at, end, ...entry }: JournalEntry) {
 
 const EVENTS_SCHEMA: FastifySchema = {
   summary: 'Lists the latest membership changes that this agent noticed, oldest first',
+  description:
+    'For a member, `kind` is `joined`, `suspected`, `died`, `left`, `returned`, `changed`, `removed` or, after a ' +
+    'restart, `renewed`. `outageBegan` and `outageEnded` mark an outage, and `unreachable` and `unreachableEnded` a ' +
+    'member that calls but cannot be reached. `isolated` and `reconnected` describe the agent itself. ' +
+    'The start, each new reason and the end of a maintenance, signed or not, are changes of `serviceMaintenance`.',
   tags: ['members'],
   response: {
     200: {

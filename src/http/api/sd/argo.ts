@@ -78,6 +78,9 @@ const PARAMETERS = z.strictObject({
 
 const SCHEMA: FastifySchema = {
   summary: "The clusters as parameters for the plugin generator of Argo CD's ApplicationSets",
+  description:
+    'It returns each matching member, healthy or not. Because Argo CD deletes the applications of missing clusters, ' +
+    'the agent returns 503 during its first 30 seconds, and whenever its list is incomplete or outdated.',
   tags: ['members'],
   body: REQUEST,
   response: { 200: z.strictObject({ output: z.strictObject({ parameters: z.array(PARAMETERS) }) }) },

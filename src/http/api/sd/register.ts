@@ -69,6 +69,11 @@ const TARGET_HELP =
   "Whether the targets are the members' API endpoints, which is the default, or the URLs of their services.";
 const TARGETS_SCHEMA: FastifySchema = {
   summary: "The members' API endpoints or services as targets, in Prometheus' http_sd format",
+  description:
+    'A member without such a URL is omitted. While a target could be missing, the agent returns 503, so that ' +
+    'Prometheus keeps its previous targets. The labels begin with `__meta_muster_`, followed by `id`, `address`, ' +
+    "`peer_state`, `outbound`, `api_endpoint`, `api_port`, `service_url`, `service_status`, or the target's `scheme` " +
+    'and `path`. Each label of the member becomes `label_NAME`, with `_` for characters that Prometheus forbids.',
   tags: ['members'],
   querystring: {
     type: 'object',

@@ -23,7 +23,14 @@ import { type EncodeEvent, type EndReason, eventJson, SharedFrames } from './wat
 const BUFFER_BYTES = 16 << 10;
 
 const WEBSOCKET_SCHEMA: FastifySchema = {
-  summary: 'Opens a WebSocket for up to 64 watches; docs/reference/http-api.md describes its messages',
+  summary: 'Opens a WebSocket for up to 64 watches',
+  description:
+    'Each watch has a channel that you name `watch:NAME`. To start one, send ' +
+    '`{"type":"subscribe","channel":"watch:prod","payload":{"labelSelector":"env=prod"}}`. ' +
+    "The `payload` takes the memberlist's filters, and an event's `id` as `resumeFrom`. " +
+    'Each event arrives as the `payload` of a message with the `type` `resource_watch` and your `channel`. ' +
+    'You can also send `unsubscribe`, or `ping` to get a `pong`. ' +
+    'A refused message gets an `error` with `message`, `status` and `code`, and the connection stays open.',
   tags: ['members'],
   response: {
     101: { type: 'null', description: 'The connection is now a WebSocket.' },
