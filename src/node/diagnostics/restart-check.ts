@@ -1,5 +1,6 @@
 import { toApiMessage } from '../../base/metadata.ts';
 import type { CoreDriver } from '../../driver/core-driver.ts';
+import { type ConfigInput, configFileOf } from '../../platform/config/read.ts';
 import { everySecond } from '../../platform/net/every-second.ts';
 import type { RunningConfig } from '../../platform/process/reload.ts';
 import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
@@ -7,7 +8,7 @@ import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
 interface RestartCheckOptions {
   readonly driver: Pick<CoreDriver, 'observe'>;
   readonly tls: Pick<MeshTls, 'fileProblem'> | undefined;
-  readonly running: Pick<RunningConfig<object>, 'problems' | 'needRestart'>;
+  readonly running: Pick<RunningConfig<object>, 'input' | 'problems' | 'needRestart'>;
   /** The other files that were changed and refused, each in a sentence that anybody may read. */
   readonly refusedFiles: () => readonly string[];
 }
@@ -27,7 +28,10 @@ export function publishRestartProblem(options: RestartCheckOptions): () => void 
  * different releases compare these texts, so see `saysTheSame` before you reword one.
  */
 function restartProblemOf({ tls, running, refusedFiles }: RestartCheckOptions): string | undefined {
-  const { problems, needRestart } = running;
+  const { input, problems, needRestart } = running;
+  if (problems.length > 0 && lacksFile(input)) {
+    return 'its configuration file is missing: put it back (in Kubernetes, its Secret), and do not restart it before that';
+  }
   if (problems.length > 0) return 'its changed configuration is invalid: see RELOAD_REFUSED in its log';
   if (needRestart.includes('nodeId') || needRestart.includes('mesh')) {
     return 'its configuration now has another id or mesh: check that it has the file of this cluster';
@@ -43,4 +47,10 @@ function restartProblemOf({ tls, running, refusedFiles }: RestartCheckOptions): 
   }
   const [refused] = refusedFiles();
   return refused && toApiMessage(refused.charAt(0).toLowerCase() + refused.slice(1).replace(/\.$/, ''));
+}
+
+/** Whether the configuration file is gone. The kubelet removes it from running pods when their Secret is deleted. */
+function lacksFile(input: ConfigInput): boolean {
+  const path = configFileOf(input);
+  return path !== undefined && input.exists?.(path) === false;
 }

@@ -1,4 +1,4 @@
-import { rename, writeFile } from 'node:fs/promises';
+import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { eventually } from '../../helpers/general/eventually.ts';
@@ -92,5 +92,23 @@ log: { level: debug }
     expect(agent.logged('RELOAD_REFUSED')[0]?.['problems']).toEqual([expect.stringContaining('it is empty')]);
     const [local] = await agent.memberlist();
     expect(local?.state).toMatchObject({ apiPort: 1 });
+  });
+
+  test('the other members learn whether the file is missing or invalid, until it is back', async (context) => {
+    const agents = agentsOf(context);
+    const other = await agents.start('other');
+    const file = join(await agents.directory(), 'muster.yaml');
+    const valid = 'cluster: { apiPort: 1 }\n';
+    await writeFile(file, valid);
+    await agents.start('agent', '--config', file, '--join', other.gossip);
+    await other.waitFor(allHealthy('agent', 'other'), HANG_MS, 'the pair');
+    const state = () => expect.poll(async () => (await other.memberlist())[0]?.state, { timeout: HANG_MS });
+
+    await rm(file);
+    await state().toMatchObject({ apiPort: 1, restartProblem: expect.stringContaining('file is missing') });
+    await writeFile(file, 'cluster: { apiPort: many }\n');
+    await state().toMatchObject({ apiPort: 1, restartProblem: expect.stringContaining('is invalid') });
+    await writeFile(file, valid);
+    await state().not.toHaveProperty('restartProblem');
   });
 });
