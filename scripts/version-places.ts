@@ -5,7 +5,7 @@ export const VERSION_PLACES: Readonly<Record<string, RegExp>> = {
   'deploy/sidecar/patch.yaml': /(?<=\/muster:)\d[\w.-]*/g,
   'docs/reference/memberlist.md': /(?<="musterVersion": ")[^"]+/g,
   'docs/install/host.md': /(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
-  'docs/install/sidecar.md': /(?<=\/muster:)\d[\w.-]*|(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
+  'docs/install/sidecar.md': /(?<=\/muster:|runs Muster )\d[\w.-]*|(?<=muster-mesh-)\d[\w.-]*(?=\.tgz)/g,
   'docs/reference/sites.md': /(?<=\/muster:)\d[\w.-]*/g,
   'examples/failover/proxy.yaml': /(?<=\/muster:)\d[\w.-]*/g,
 };

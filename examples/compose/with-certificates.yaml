@@ -1,4 +1,27 @@
-# The mesh of compose.yaml with certificates. README.md has the commands that create the invitations in demo.
+# The mesh of compose.yaml with certificates.
+#
+# `npx muster` needs `npm ci && npm run build` in the root of the repository. Then, in this folder, create a CA in demo, three
+# invitations, and a folder in which each agent keeps its revocations. Only you can read the invitations, so the agents run with your
+# user id. With rootless Docker or Podman, set OWNER=0 instead.
+#
+#   npx muster init demo
+#   for id in a b c; do npx muster invite $id --host $id --output demo/$id.yaml; done
+#   mkdir demo/a demo/b demo/c
+#   export OWNER=$(id -u)
+#   docker compose --file with-certificates.yaml up --detach --force-recreate
+#
+# If you start Compose before the invitations exist, Podman creates folders in their place. Remove demo and start again.
+#
+# Once the page at http://127.0.0.1:8080 shows three members, doctor checks the certificate and the connections of a. It notes that the
+# first invitation names no peer. That is harmless here, because b and c dial a.
+#
+#   docker compose exec a muster doctor
+#
+# Remove the containers and the keys:
+#
+#   docker compose down
+#   rm -r demo
+
 name: muster
 
 x-agent: &agent

@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
-"""Makes the services on standard input the servers of haproxy, which it starts or reloads. It works in the current folder."""
+"""Makes the services on standard input the servers of haproxy, which it starts or reloads. It works in the current folder.
+
+haproxy keeps running after the agent stops, so it also checks the servers itself with `GET /`. Only a 502, 503, 504 or no response
+counts as a failure. Your load balancer can check /muster-haproxy/ready, which passes while any server works.
+"""
 
 import json
 import re

@@ -111,7 +111,7 @@ step('move: the primary waits as a copy on another node, and takes over without 
   changeDns(PRIMARY_HOST, ADDRESSES.moved);
   // As long as the guide says.
   await Promise.all([delay(60_000), untilLogged(moved, 'REPLICA_IS_NO_COPY')]);
-  await primary.follow('Move to another cluster', '', RESTORE_PAGE);
+  await primary.follow('Move to another cluster or namespace', '', RESTORE_PAGE);
   await primary.settledAt(0);
   await Promise.all([moved.checkAgent(), admin.run('kubectl delete namespace primary')]);
   await standbyLists(HEALTHY);

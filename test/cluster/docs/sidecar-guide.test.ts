@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { promisify, stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { version } from '../../../src/platform/process/version.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { lastRelease, lastVersion } from '../../helpers/released/release.ts';
 import { Ingress } from '../lab/ingress.ts';
 import { codeBlock } from '../lab/manual.ts';
-import { LAB, Node } from '../lab/node.ts';
+import { changeDns, LAB, Node } from '../lab/node.ts';
 import { editSettings } from '../lab/settings.ts';
 import { Terminal } from '../lab/terminal.ts';
 
@@ -17,6 +17,7 @@ import { Terminal } from '../lab/terminal.ts';
 const PAGE = 'install/sidecar.md';
 const PROXY_PAGE = 'use/failover-proxy.md';
 const EVERYDAY_PAGE = 'operate/everyday.md';
+const BACKUP_PAGE = 'operate/backup.md';
 const IMAGE = 'registry.example.com/muster';
 
 const step = procedure();
@@ -42,7 +43,8 @@ const adapted = (text: string) =>
     .replaceAll(/(?<=namespace:? |muster-readers\.)shop/g, 'guide')
     .replaceAll('busybox:1.37', 'registry.example.com/busybox:1');
 const inFolder = (script: string) => `PATH=$PWD/installed/bin:$PATH; cd empty\n${adapted(script)}`;
-const type = async (script: string) => laptop.runAgreeing(inFolder(script));
+const type = async (script: string, terminal = laptop) =>
+  stripVTControlCharacters(await terminal.runAgreeing(inFolder(script)));
 /** Runs commands with kubectl pointed at a site. */
 const typeAt = async ({ node }: Site, script: string) =>
   home.with({ KUBECONFIG: node.kubeconfig }).run(inFolder(script));
@@ -68,9 +70,37 @@ async function serverPods(): Promise<readonly string[]> {
   );
 }
 
+/** Gives the agent's Service its address as soon as it exists, as a cloud would. */
+async function provideLoadBalancer(site: Site): Promise<void> {
+  await laptop.until(kubectl(site, 'get service muster-agent'));
+  site.node.assignLoadBalancer('guide', 'muster-agent', site.loadBalancer);
+}
+
+async function agentShows(site: Site, args: string, expected: RegExp): Promise<void> {
+  await laptop.until(kubectl(site, `exec deployment/web -c muster -- muster ${args}`), expected);
+}
+
 async function allAgentsShow(args: string, expected: RegExp): Promise<void> {
-  for (const site of SITES)
-    await laptop.until(kubectl(site, `exec deployment/web -c muster -- muster ${args}`), expected);
+  for (const site of SITES) await agentShows(site, args, expected);
+}
+
+/** Deletes the primary's Secret, and waits until the standby knows. The annotation makes the kubelet notice at once. */
+async function deleteSecret(): Promise<void> {
+  await laptop.run(kubectl(primary, 'delete secret muster-agent'));
+  await laptop.run(kubectl(primary, 'annotate pods --selector app=web --overwrite checked-at=deleted'));
+  await agentShows(standby, 'describe prod-ap', /configuration file is missing[^]*^Service: +READY/m);
+}
+
+/** Follows the remedy for a deleted Secret, and expects both of the primary's pods to be in the mesh afterwards. */
+async function recreateSecret(): Promise<void> {
+  const before = await serverPods();
+  await type(codeBlock('operate/troubleshooting.md', 'The Secret was deleted', 'sh'));
+  const pods = await laptop.run(kubectl(primary, 'get pods --selector app=web --output name'));
+  for (const pod of pods.trim().split('\n')) {
+    await laptop.until(kubectl(primary, `exec ${pod} -c muster -- muster wait --for 'services>=2' --timeout 10s`));
+  }
+  await agentShows(standby, 'describe prod-ap', /^(?![^]*^Problems:)Name:[^]*^Service: +READY/m);
+  expect(await serverPods()).toEqual(before);
 }
 
 /** No ingress controller runs here, so the requests go to where each site's Ingress for the shared name leads. */
@@ -116,7 +146,7 @@ beforeEach(({ onTestFailed }) => {
 afterAll(async () => {
   for (const site of SITES) {
     site.ingress.stop();
-    await laptop.run(kubectl(site, 'delete namespace guide --wait=false'));
+    await laptop.run(kubectl(site, 'delete namespace guide guide-moved --ignore-not-found --wait=false'));
   }
 });
 
@@ -128,10 +158,7 @@ step('sidecar guide: two sites list each other, with the primary first, and Git 
   await type(codeBlock(PAGE, 'Add the agent', 'sh', 'muster render'));
   const [screen] = await Promise.all([
     type(codeBlock(PAGE, 'Add the agent', 'sh', 'muster deploy')),
-    ...SITES.map(async (site) => {
-      await laptop.until(kubectl(site, 'get service muster-agent'));
-      site.node.assignLoadBalancer('guide', 'muster-agent', site.loadBalancer);
-    }),
+    ...SITES.map(provideLoadBalancer),
   ]);
   for (const { node, loadBalancer } of SITES) {
     expect(screen).toContain(`https://${node.address}:6443`);
@@ -141,6 +168,38 @@ step('sidecar guide: two sites list each other, with the primary first, and Git 
   await allAgentsShow('services --output json', /shop\.ap\.guide[^]*shop\.eu\.guide/);
   const staged = "git init --quiet; git add -A; git ls-files; git grep --cached -h 'PRIVATE KEY' || true";
   expect(await typeAt(primary, staged)).toMatch(/^(?![^]*PRIVATE KEY)[^]*^sites\/prod-ap\/kustomization\.yaml$/m);
+});
+
+step('sidecar guide: members lists both sites, and doctor finds no problem', async () => {
+  const atPrimary = home.with({ KUBECONFIG: primary.node.kubeconfig });
+  const members = await type(codeBlock(PAGE, 'Read the memberlist', 'sh', 'muster members'), atPrimary);
+  expect(members).toMatch(/NAME +HEALTH[^]*prod-ap \*[^]*prod-eu/);
+  const report = await type(codeBlock(PAGE, 'Check the agent', 'sh'), atPrimary);
+  expect(report).toMatch(/This agent[^]*Your server[^]*Kubernetes[^]*Other clusters/);
+});
+
+step('sidecar guide: the standby comes first while the primary is stopped, and the primary returns', async () => {
+  const heading = 'Prove a failover';
+  expect(await type(codeBlock(PAGE, heading, 'sh', 'first=prod-eu'))).toMatch(/NAME +URL.*\s+prod-eu /);
+  await agentShows(standby, 'services --output json', /^(?![^]*prod-ap)[^]*prod-eu/);
+  await type(codeBlock(PAGE, heading, 'sh', 'first=prod-ap'));
+  await serverPods();
+  await allAgentsShow('services --output json', /shop\.ap\.guide[^]*shop\.eu\.guide/);
+});
+
+step('sidecar guide: a deleted Secret is reported, keeps a new agent down, and is recreated', async () => {
+  await deleteSecret();
+  const pods = kubectl(primary, 'get pods --selector app=web --sort-by .metadata.creationTimestamp --output name');
+  await laptop.run(kubectl(primary, `delete $(${pods} | head -n 1)`));
+  await laptop.until(kubectl(primary, `logs $(${pods} | tail -n 1) -c muster`), /AGENT_DOWN/);
+  await recreateSecret();
+});
+
+step('sidecar guide: a deleted Secret is recreated with new keys if the invitation is lost too', async () => {
+  await deleteSecret();
+  const invite = codeBlock('operate/certificates.md', 'Replace the keys of a cluster', 'sh');
+  await type(`rm acme/prod-ap.yaml\n${invite.replaceAll('prod-eu', 'prod-ap')}`);
+  await recreateSecret();
 });
 
 step('sidecar guide: another pod reads the list with the token', async () => {
@@ -216,6 +275,26 @@ step('sidecar guide: both sites go back to the last release, and are upgraded fr
   expect(await laptop.run(addresses)).toBe(before);
 });
 
+step('sidecar guide: the standby moves to another namespace, and stays the same member', async () => {
+  const { id, node } = standby;
+  const [loadBalancer, moved] = ['10.77.0.215', `kubectl --context ${id} --namespace guide-moved`];
+  const backUp = codeBlock(BACKUP_PAGE, 'Back up', 'sh').replace('muster-agent-state', '$& muster-readers');
+  const restore = codeBlock(BACKUP_PAGE, 'Restore a lost cluster', 'sh');
+  await typeAt(standby, backUp);
+  await type(`sed -i 's/^\\( *\\)context: ${id}$/&\\n\\1namespace: guide-moved/' sites.yaml; muster render`);
+  await typeAt(standby, restore.replaceAll('shop', 'guide-moved').replaceAll(primary.id, id));
+  node.addAddress('moved.eu.guide.example.com', loadBalancer);
+  node.assignLoadBalancer('guide-moved', 'muster-agent', loadBalancer);
+  await laptop.until(`${moved} logs deployment/web -c muster`, /"REPLICA_IS_COPY"/);
+  changeDns('muster.eu.guide.example.com', loadBalancer);
+  await laptop.until(`${moved} logs deployment/web -c muster`, /"REPLICA_IS_NO_COPY"/);
+  await typeAt(standby, codeBlock(BACKUP_PAGE, 'Move to another cluster or namespace', 'sh'));
+  await laptop.until(kubectl(standby, 'get pods --selector app=web --output name'), /^$/);
+  await type(`muster deploy ${id}`);
+  await laptop.run(`${moved} rollout status deployment/muster-failover`);
+  await agentShows(primary, 'describe prod-eu', /^Agent: +HEALTHY[^]*^Service: +READY/m);
+});
+
 step('sidecar guide: the removal of the proxy and the agent leaves none of their objects', async () => {
   await typeAt(primary, codeBlock(PROXY_PAGE, 'Remove the proxy', 'sh'));
   await typeAt(primary, 'kubectl apply --namespace shop --kustomize base/web');
@@ -223,4 +302,14 @@ step('sidecar guide: the removal of the proxy and the agent leaves none of their
   const kinds = 'deployments,services,ingresses,secrets,serviceaccounts,configmaps,roles,rolebindings';
   expect(await laptop.run(kubectl(primary, `get ${kinds} --output name`))).not.toMatch(/muster/);
   expect(await laptop.run(kubectl(primary, 'get deployment web --output jsonpath={.spec}'))).not.toMatch(/muster/);
+});
+
+step('sidecar guide: a site whose agent was removed can be added to another mesh, with a usable state', async () => {
+  await type(`mkdir other; cp -R base other; sed 's/^mesh: .*/mesh: other/' sites.yaml > other/sites.yaml`);
+  await Promise.all([
+    type('cd other; muster init other; muster render; muster deploy prod-ap'),
+    provideLoadBalancer(primary),
+  ]);
+  await agentShows(primary, 'members --output name', /^prod-ap\n$/);
+  await agentShows(primary, 'members --output json', /"keepsState": true/);
 });

@@ -32,5 +32,11 @@ export function codeBlock(page: string, heading: string, language: Language, con
 export const sidecarExample = (name: string): string =>
   inOwnFolder(readFileSync(`examples/sidecar/${name}.yaml`, 'utf8').replace(/^(?:#.*\n)+\n/, ''));
 
+/** The shell blocks in the comments of an example, where they are indented by three spaces. */
+export function commandsInComments(file: string): readonly string[] {
+  const blocks = readFileSync(file, 'utf8').match(/(?:^# {3}.*\n)+/gm) ?? [];
+  return blocks.map((block) => block.replaceAll(/^# {3}/gm, ''));
+}
+
 /** The commands of a shell block, each with its continuation lines. */
 export const commandsOf = (block: string): readonly string[] => block.trim().split(/(?<!\\)\n/);

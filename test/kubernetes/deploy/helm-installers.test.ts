@@ -239,9 +239,9 @@ describe('as a dependency', () => {
   beforeAll(async () => {
     parent = join(folder, 'parent');
     await cp(CHART, join(parent, 'charts/muster'), { recursive: true });
-    const { dependencies } = parse(codeBlock(PAGE, 'Install with Flux, Argo CD or a parent chart', 'yaml')) as {
-      readonly dependencies: readonly object[];
-    };
+    const dependencies = [
+      { name: 'muster', version: '*', repository: 'file://../muster', condition: 'muster.enabled' },
+    ];
     const alias = { ...dependencies[0], alias: 'Second_', condition: 'Second_.enabled' };
     const chart = { apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies: [...dependencies, alias] };
     await write('parent/Chart.yaml', chart);

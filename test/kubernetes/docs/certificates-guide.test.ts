@@ -127,8 +127,9 @@ step('certificates.md, "Replace the CA": keeps the policy, the block and the rev
   await mesh.expectIntact();
 });
 
-step('certificates.md, "Recover from a lost or stolen key": a new folder keeps all that was signed', async () => {
-  const heading = 'Recover from a lost or stolen key';
+step('certificates.md, "Replace a lost folder": a new folder keeps all that was signed', async () => {
+  const heading = 'Replace a lost folder';
+  const lostKey = 'Replace a lost policy key';
   const withSignIn = 'Recover from a lost folder';
   const previous = await mesh.read('acme/ca.crt');
   await mesh.run('rm -r acme');
@@ -145,8 +146,8 @@ step('certificates.md, "Recover from a lost or stolen key": a new folder keeps a
   await giveOutCa(withSignIn);
   await mesh.expectIntact();
 
-  await mesh.run(throughAgent(page.block(heading, 'rotate')), 'admin', variables);
-  await forEveryCluster(page.block(heading, '--drop-policy-keys'));
+  await mesh.run(throughAgent(page.block(lostKey, 'rotate')), 'admin', variables);
+  await forEveryCluster(page.block(lostKey, '--drop-policy-keys'));
   expect(mesh.running.flatMap(({ file }) => file.policy?.keys)).not.toContain(variables.OLD_KEY);
   await expectOnlyCaOfFolder(previous);
   await mesh.run('muster policy status --wait 60s');

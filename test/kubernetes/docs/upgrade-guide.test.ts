@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { codeBlock, OWN_FOLDER, sidecarExample } from '../../cluster/lab/manual.ts';
+import { codeBlock, commandsInComments, OWN_FOLDER, sidecarExample } from '../../cluster/lab/manual.ts';
 import { ApiServer } from '../lab/api-server.ts';
 
 // Each test upgrades the folder that `muster sidecar` of 0.9.0 wrote, by the text of the manual, in its own namespace.
@@ -184,10 +184,10 @@ test('kubectl patch: an upgrade changes the image, and keeps a NodePort', async 
 });
 
 test('kubectl patch: a second patch takes effect in the same rollout, and outlasts an upgrade', async () => {
-  writeFileSync(join(folder, 'own.yaml'), codeBlock(OPTIONS, 'Add a second patch', 'yaml'));
+  writeFileSync(join(folder, 'own.yaml'), sidecarExample('own'));
   const commands = codeBlock(OPTIONS, 'Use kubectl patch', 'sh', 'kubectl patch')
     .replace(/\S+ # your image/, 'image=own.example.com/muster')
-    .replace(/kubectl patch.*/, codeBlock(OPTIONS, 'Add a second patch', 'sh'));
+    .replace(/kubectl patch.*/, commandsInComments('examples/sidecar/own.yaml').join(''));
   await run(`kubectl apply --namespace shop --filename ${CLUSTER}/server.yaml`);
   const releases = [
     ['0.9.0', commands.replaceAll('deploy/sidecar', 'apps/web/muster')],

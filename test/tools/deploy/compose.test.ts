@@ -1,4 +1,7 @@
-/** Runs the shell blocks of examples/compose/README.md in one shell, against the engine of scripts/with-compose.sh. */
+/**
+ * Runs the shell blocks of examples/compose/README.md, and the commands in the comment of with-certificates.yaml, in
+ * one shell against the engine of scripts/with-compose.sh.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -6,13 +9,17 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect } from 'vitest';
+import { commandsInComments } from '../../cluster/lab/manual.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import type { MemberJson } from '../../helpers/node/agent-process.ts';
 
 const FILES = ['examples/compose/compose.yaml', 'examples/compose/with-certificates.yaml'];
 const POLL = { timeout: START_MS, interval: 500 };
-const blocks = readFileSync('examples/compose/README.md', 'utf8').match(/(?<=^```sh\n)[^`]+/gm) ?? [];
+const blocks = [
+  ...(readFileSync('examples/compose/README.md', 'utf8').match(/(?<=^```sh\n)[^`]+/gm) ?? []),
+  ...commandsInComments('examples/compose/with-certificates.yaml'),
+];
 const [up, services, stopServer, stopAgent, down, upWithCertificates, doctor, remove, ...untested] = blocks;
 const step = procedure();
 let run: (commands: string | undefined) => Promise<string>;

@@ -85,7 +85,7 @@ test.each([
 
 test('a second server gets the agent in its own namespace', () => {
   run('cp -R base/web base/login');
-  edit(GUIDE, 'Add a second server to a cluster');
+  edit(OPTIONS, 'Add a second server to a cluster');
   expect(new Set(objectsOf(built('sites/prod-ap-login')).map(({ metadata }) => metadata.namespace))).toEqual(
     new Set(['login']),
   );
