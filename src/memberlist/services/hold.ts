@@ -5,14 +5,17 @@ import { MIN_RECOVERY_MS } from '../outages/timeline.ts';
 const CLEAN_MS = 60_000;
 
 export type Hold =
-  /** `starting` is a server that has not worked since it came into view, stopped or was in maintenance. */
+  /** `starting` is a server that has not worked since it came into view, was away or was in maintenance. */
   | { readonly state: 'starting' | 'steady' }
   | { readonly state: 'failed'; readonly isRepeated: boolean }
   /** It has worked for less than a minute since a failure. It is `held` if that failure was a repeated one. */
   | { readonly state: 'returned' | 'held'; readonly at: number };
 
-/** What has become of a member's entry. It is `unclear` while the entry is behind or out for no known failure. */
-export type Course = 'works' | 'fails' | 'startsOrStops' | 'maintenance' | 'unclear';
+/**
+ * What has become of a member's entry. It is `away` while it is behind or out for no failure of its own: it starts or
+ * has stopped, or this agent cannot tell.
+ */
+export type Course = 'works' | 'fails' | 'away' | 'maintenance';
 
 export const STARTING: Hold = { state: 'starting' };
 const STEADY: Hold = { state: 'steady' };
@@ -26,12 +29,10 @@ export function holdAfter(before: Hold, course: Course, now: number): Hold {
     case 'fails':
       if (hold.state === 'starting' || hold.state === 'failed') return hold;
       return { state: 'failed', isRepeated: isRepeatedAt(hold, now) };
-    case 'startsOrStops':
+    case 'away':
       return hold.state === 'failed' ? hold : STARTING;
-    case 'maintenance':
-      return STARTING;
     default:
-      return hold;
+      return STARTING;
   }
 }
 

@@ -91,8 +91,8 @@ function courseOf(condition: Condition | undefined, { member, known, doubt }: Ev
   if (member.decoded.serviceMaintenance !== undefined) return 'maintenance';
   // The ingress of a server that starts for the first time may lag.
   const isFirstLag = known?.hasNeverWorked === true && known.responds === false && doubt === 'none';
-  if (member.left || isFirstLag) return 'startsOrStops';
-  return condition?.kind === 'failure' || known?.responds === false ? 'fails' : 'unclear';
+  if (member.left || isFirstLag) return 'away';
+  return condition?.kind === 'failure' || known?.responds === false ? 'fails' : 'away';
 }
 
 /**

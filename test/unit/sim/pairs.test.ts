@@ -73,6 +73,10 @@ describe('pairs of events', () => {
     expect(brokenRules('3x1us:root502@us/inside/egressOut@eu', 61)).toEqual([]);
   });
 
+  it('a primary that an agent has dropped only while it was cut off is not held back', () => {
+    expect(brokenRules('3x2:crash6@all/near/gossipCut@us', 61)).toEqual([]);
+  });
+
   it("a new pod serves no list before it has the record with its sibling's working server", () => {
     expect(brokenRules('2x2:gossipCut@us/inside/rollout@eu', 50)).toEqual([]);
   });
