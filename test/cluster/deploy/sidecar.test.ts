@@ -100,7 +100,8 @@ step('sidecar: the container beside the agent reads the memberlist on localhost'
   ]);
   const usable: unknown = JSON.parse(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', 'muster services')));
   expect(usable).toEqual([{ id: 'prod-ap', url: SERVICE_URL, labels: { env: 'prod' } }]);
-  expect(await admin.run(codeBlock(PAGE, 'Check the agent', 'sh', 'doctor'))).toMatch(/^peer /m);
+  expect(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', 'muster members'))).toMatch(/^peer /m);
+  expect(await admin.run(codeBlock(PAGE, 'Check the agent', 'sh', 'doctor'))).toMatch(/^ok +peer /m);
   await web.expectUnharmed();
 });
 
