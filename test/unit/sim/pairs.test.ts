@@ -5,6 +5,7 @@ import { violationsOf } from '../../../sim/pairs/judge.ts';
 import { play } from '../../../sim/pairs/play.ts';
 import { FailureCause } from '../../../src/checks/pod/failure-cause.ts';
 import { UrlKnowledge } from '../../../src/memberlist/services/urls/knowledge.ts';
+import { OwnHints } from '../../../src/memberlist/services/urls/own-hints.ts';
 import { Prober } from '../../../src/memberlist/services/urls/prober.ts';
 import { Reach } from '../../../src/memberlist/services/urls/reach.ts';
 import { Round } from '../../../src/memberlist/services/urls/round.ts';
@@ -154,12 +155,15 @@ describe('pairs of events', () => {
         ),
     },
     {
-      fault: 'no URL is requested at rest',
+      fault: 'no URL is requested at rest, or after a hint',
       name: '3x2n:ingress@us',
       rule: 'failure recorded',
       plant: () =>
         both(
-          replaced(Prober.prototype, 'follow', () => () => []),
+          both(
+            replaced(Prober.prototype, 'follow', () => () => []),
+            replaced(OwnHints.prototype, 'after', () => () => undefined),
+          ),
           replaced(Round.prototype, 'advance', () => () => ({ nextAt: Number.POSITIVE_INFINITY })),
         ),
     },
