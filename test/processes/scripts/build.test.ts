@@ -12,7 +12,7 @@ const WARNING = 'warning: the build has no code cache';
 async function copyOfCheckout(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-checkout-'));
   onTestFinished(async () => rm(folder, { recursive: true }));
-  for (const name of ['package.json', 'tsconfig.json', 'deploy', 'proto', 'scripts', 'sim', 'src']) {
+  for (const name of ['package.json', 'tsconfig.json', 'deploy', 'examples', 'proto', 'scripts', 'sim', 'src']) {
     await cp(name, join(folder, name), { recursive: true });
   }
   await symlink(resolve('node_modules'), join(folder, 'node_modules'));
