@@ -79,8 +79,10 @@ test("kubectl proxy to the readers' Service: a person logs in, and every page is
 
   await page.goto(`${url}api/v1alpha1/events`);
   await tab.live();
+  // The first page is the login, whose status the browser logs.
+  expect(tab.complaints.splice(0)).toEqual([expect.stringContaining('401')]);
   await page.getByRole('button', { name: 'Log out' }).click();
   await page.waitForURL(`${url}login`);
-  // The first page is the login, whose status the browser logs.
-  expect(tab.complaints).toEqual([expect.stringContaining('401')]);
+  // The logout cuts the watch of the page, which the browser logs too.
+  expect(tab.complaints.filter((text) => !text.includes('ERR_INCOMPLETE_CHUNKED_ENCODING'))).toEqual([]);
 });

@@ -223,8 +223,8 @@ test('a browser shows all clusters at the address of an auth server, and uses th
   await shown.page.getByRole('button', { name: 'Log out' }).click();
   await shown.page.getByRole('link', { name: 'Log in with 127.0.0.1' }).waitFor();
   await shown.keep('auth-server-login');
-  // The page keeps sending requests while the logout waits for the clusters.
-  const complaints = shown.complaints.filter((text) => !/status of 40[13]/.test(text));
+  // The logout cuts the watches of the page, which keeps sending requests while the logout waits for the clusters.
+  const complaints = shown.complaints.filter((text) => !/ERR_INCOMPLETE_CHUNKED_ENCODING|status of 40[13]/.test(text));
   expect([...(await shown.findings()), ...complaints]).toEqual([]);
 });
 
