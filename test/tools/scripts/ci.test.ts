@@ -120,7 +120,7 @@ class Repository {
     this.root = checkoutWith(files);
     this.#options = { cwd: this.root, env: { PATH: `${this.root}/ignored/bin:${process.env['PATH']}` } };
     this.write('.ci/run', readFileSync('.ci/run', 'utf8').replaceAll(OTHER_STEPS, ''));
-    for (const name of readdirSync('scripts')) {
+    for (const name of readdirSync('scripts', { recursive: true, encoding: 'utf8' })) {
       if (name.endsWith('.sh')) this.write(`scripts/${name}`, STAND_IN);
       if (name.endsWith('-tests.mjs')) this.write(`scripts/${name}`, readFileSync(`scripts/${name}`, 'utf8'));
     }
