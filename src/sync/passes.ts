@@ -1,7 +1,7 @@
 import { backoff } from '../base/backoff.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { firstOf } from '../base/text.ts';
-import { pause } from '../platform/net/pause.ts';
+import { pause } from '../platform/timers/pause.ts';
 import type { Pass } from './objects/pass.ts';
 
 /** The time between two passes. It doubles with each consecutive failure, up to {@link MOST_MS}. */

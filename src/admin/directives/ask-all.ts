@@ -6,7 +6,7 @@ import pLimit from 'p-limit';
 import { err, type Result } from '../../base/result.ts';
 import { isRevoked } from '../../directives/revocation.ts';
 import { authServerPresence } from '../../memberlist/verdict/auth-server.ts';
-import { pause } from '../../platform/net/pause.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import { authUrlOf } from '../../remote/auth-server/auth-url.ts';
 import { PolicyServer } from '../../remote/auth-server/policy-server.ts';

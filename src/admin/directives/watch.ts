@@ -2,8 +2,8 @@
 
 import { backoff } from '../../base/backoff.ts';
 import { counted, ExplainedError } from '../../base/text.ts';
-import { pause } from '../../platform/net/pause.ts';
 import { publicKeyOf } from '../../platform/security/user-key.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import type { ListedMember } from '../../remote/agent-api.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import type { PolicyContext } from './context.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { formatDuration } from '../../base/duration.ts';
-import { pause } from '../../platform/net/pause.ts';
 import { ExitCode } from '../../platform/process/exit-code.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import { failed, misused } from '../terminal/complain.ts';
 import { endSignal } from '../terminal/poll.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';

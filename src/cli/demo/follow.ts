@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { pause } from '../../platform/net/pause.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import { fetchMemberlist, fetchServices } from '../../remote/agent-api.ts';
 import { DEMO_PREFER } from './clusters.ts';
 import type { DemoNode } from './node.ts';

@@ -1,7 +1,7 @@
 import type { Result } from '../../base/result.ts';
 import { isPermanent, type RequestError } from '../../platform/net/json-client.ts';
-import { pause } from '../../platform/net/pause.ts';
 import { nextSignal } from '../../platform/process/process.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import { timeOfDay } from './time.ts';
 
 const POLL_MS = 1_000;

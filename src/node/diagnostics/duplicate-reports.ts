@@ -1,7 +1,7 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { DuplicateId, MemberView } from '../../gossip/contract/view.ts';
 import { MAX_LISTED_DUPLICATES } from '../../gossip/members/duplicate-id.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 import { validMetadataOf } from '../../wire/metadata.ts';
 
 interface DuplicateReportsOptions {

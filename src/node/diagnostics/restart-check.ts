@@ -1,8 +1,8 @@
 import { toApiMessage } from '../../base/metadata.ts';
 import type { CoreDriver } from '../../driver/core-driver.ts';
 import { type ConfigInput, configFileOf } from '../../platform/config/read.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
 import type { RunningConfig } from '../../platform/process/reload.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 import type { MeshTls } from '../../transport/tls/mesh-tls.ts';
 
 interface RestartCheckOptions {

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { everySecond } from '../net/every-second.ts';
+import { everySecond } from '../timers/every-second.ts';
 
 /**
  * Calls back after one of the files has changed. Polling finds a change however it was made: written in place, renamed

@@ -3,7 +3,7 @@ import type { UnixMillis } from '../../base/brands.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { shortMessage } from '../../base/text.ts';
 import { JsonClient, type JsonRequest, type RequestError } from '../net/json-client.ts';
-import { pause } from '../net/pause.ts';
+import { pause } from '../timers/pause.ts';
 import { type ClientCertificate, type Credentials, isSameCertificate, type KubernetesAccess } from './access.ts';
 
 interface KubernetesRequest extends Omit<JsonRequest, 'headers'> {

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { LRUCache } from 'lru-cache';
+import { everySecond } from '../timers/every-second.ts';
 import { subscriberOf } from './client-network.ts';
-import { everySecond } from './every-second.ts';
 import { KEEP_ALIVE_MS } from './keep-alive.ts';
 
 /**

@@ -10,7 +10,7 @@ import {
   type RequestError,
   type Requested,
 } from '../../platform/net/json-client.ts';
-import { pause } from '../../platform/net/pause.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import { bearerHeader, type NodeAccess } from '../node-access.ts';
 import { type AuthServerAddress, AuthServerClient, routeToAuthServer } from './client.ts';

@@ -1,7 +1,7 @@
 /** Tunnels to a cluster through a gateway, which is the auth server of another cluster. */
 
-import { pause } from '../../platform/net/pause.ts';
 import { type HttpProxy, ProxyError, parseProxyUrl, proxyFor } from '../../platform/net/proxy.ts';
+import { pause } from '../../platform/timers/pause.ts';
 
 /**
  * The most tunnels that are opened without a pause. A gateway asks its agent for each tunnel, and by default the agent

@@ -8,7 +8,7 @@ import {
   type RequestError,
   type Requested,
 } from '../../platform/net/json-client.ts';
-import { pause } from '../../platform/net/pause.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import {
   type AuthServerAddress,
   AuthServerClient,

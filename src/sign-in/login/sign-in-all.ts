@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
 import { printable } from '../../base/text.ts';
-import { pause } from '../../platform/net/pause.ts';
 import { clockWarning } from '../../platform/security/clock.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import { type FoundCluster, leftOut } from './clusters.ts';
 import type { User } from './credentials/user.ts';
 import type { Invocation } from './invocation.ts';

@@ -4,13 +4,13 @@ import { isRevoked } from '../../directives/revocation.ts';
 import type { AuthConfig } from '../../platform/config/auth.ts';
 import type { KubernetesProblem } from '../../platform/kubernetes/client.ts';
 import { jsonIn } from '../../platform/net/json-client.ts';
-import { pause } from '../../platform/net/pause.ts';
 import {
   ADDRESS_REPORT,
   type AddressReport,
   GOSSIP_ADDRESS,
   MAX_KNOWN_ADDRESSES,
 } from '../../platform/security/reports.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import { isRefused } from '../auth/policy/storage-objects.ts';
 import { updateStoredValue } from '../auth/policy/stored-values.ts';
 import { type Member, verifiedMembers } from '../gateway/tunnel/members.ts';

@@ -16,9 +16,9 @@ import {
 import { isRevoked } from '../../directives/revocation.ts';
 import type { Certificate, CertificateSource } from '../../http/middleware/certificate.ts';
 import { parsed } from '../../platform/kubernetes/client.ts';
-import { PassLoop } from '../../platform/net/pass-loop.ts';
 import { checkNodeCertificate, validityOf } from '../../platform/security/certificate.ts';
 import { parseCertificates } from '../../platform/security/credentials.ts';
+import { PassLoop } from '../../platform/timers/pass-loop.ts';
 import { isRefused } from '../auth/policy/storage-objects.ts';
 import { readStoredValue, updateStoredValue } from '../auth/policy/stored-values.ts';
 import { agentClient } from '../gateway/agent.ts';

@@ -6,7 +6,7 @@ import { ExplainedError } from '../../base/text.ts';
 import { listen } from '../../http/middleware/server.ts';
 import { leaveToOwner, makeFolder } from '../../platform/files/owner.ts';
 import { codeOf } from '../../platform/files/read.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 import { Frontend } from '../gateway/headlamp/frontend.ts';
 import { openBrowser } from '../login/credentials/browser-sign-in.ts';
 import type { Invocation } from '../login/invocation.ts';

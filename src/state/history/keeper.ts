@@ -3,7 +3,7 @@ import { HOUR_MS } from '../../base/duration.ts';
 import { rawMessageOf } from '../../base/text.ts';
 import type { OutageHistory } from '../../memberlist/outages/outages.ts';
 import type { SharedMemory } from '../../memberlist/services/urls/watch-memory.ts';
-import { PassLoop } from '../../platform/net/pass-loop.ts';
+import { PassLoop } from '../../platform/timers/pass-loop.ts';
 import type { MeshTrust } from '../snapshot/mesh-trust.ts';
 import { decodeHistory, encodeHistory, type StoredHistory } from './stored-history.ts';
 import type { HistoryStore, StoredBytes } from './stores.ts';

@@ -9,7 +9,7 @@ import type { NodeDirectives } from '../../driver/directives.ts';
 import type { BootstrapTarget } from '../../gossip/contract/input.ts';
 import type { MemberView } from '../../gossip/contract/view.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
-import { pause } from '../../platform/net/pause.ts';
+import { pause } from '../../platform/timers/pause.ts';
 import { isOutboundAddress } from '../../store/outbound-address.ts';
 import type { BootstrapAddresses } from '../../transport/bootstrap-addresses.ts';
 import type { MeshTls } from '../../transport/tls/mesh-tls.ts';

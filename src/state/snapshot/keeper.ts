@@ -2,7 +2,7 @@ import type { Logger } from 'pino';
 import { rawMessageOf } from '../../base/text.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import { codeOf } from '../../platform/files/read.ts';
-import { PassLoop } from '../../platform/net/pass-loop.ts';
+import { PassLoop } from '../../platform/timers/pass-loop.ts';
 import { type NextSnapshot, replaceSnapshot } from './replace-snapshot.ts';
 
 /** How long the write is delayed after a change that a restart needs, so that further changes share the write. */

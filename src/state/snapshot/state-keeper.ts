@@ -6,7 +6,7 @@ import { rawMessageOf, shortMessage } from '../../base/text.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import { type Answered, NOT_FOUND } from '../../platform/kubernetes/client.ts';
 import type { SecretEntry } from '../../platform/kubernetes/secret-entry.ts';
-import { PassLoop } from '../../platform/net/pass-loop.ts';
+import { PassLoop } from '../../platform/timers/pass-loop.ts';
 import { choicesOf, isWriteDue, MEMBERS_GAP_MS } from './state-rules.ts';
 import { decodeState, encodeState, NO_STATE, type StoredState } from './stored-state.ts';
 

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import type { Millis } from '../../base/brands.ts';
 import { invariant } from '../../base/invariant.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 
 export interface LinkKind {
   /** Whether a replica, which is one of several pods of a member, has opened the link. */

@@ -1,6 +1,6 @@
 import type { Millis, NodeId } from '../../base/brands.ts';
 import { MAX_CONNECTIONS } from '../../gossip/contract/config.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 import type { MeshTls } from '../tls/mesh-tls.ts';
 import type { Sender } from '../turns.ts';
 import type { CallStream } from './call-stream.ts';

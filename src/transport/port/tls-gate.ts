@@ -4,7 +4,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { type NodeId, nodeId } from '../../base/brands.ts';
 import { remoteOf } from '../../platform/net/connections.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
 import {
   type FirstBytesVerdict,
   isProxyHeader,
@@ -13,6 +12,7 @@ import {
 } from '../../platform/net/first-bytes.ts';
 import { peerCertificateOf } from '../../platform/net/peer-certificate.ts';
 import type { CertificateRefusal } from '../../platform/security/certificate.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 import { EXCHANGE_PROTOCOL, serveExchange } from '../alpn/certificate-exchange.ts';
 import { LINK_PROTOCOLS, LINK_REFUSALS, type LinkRefusal, linkKindOf } from '../alpn/link.ts';
 import { SIBLING_PROTOCOL, type SiblingAcceptor } from '../alpn/sibling.ts';

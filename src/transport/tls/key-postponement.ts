@@ -1,6 +1,6 @@
 import type { Logger } from 'pino';
 import type { UnixMillis } from '../../base/brands.ts';
-import { everySecond } from '../../platform/net/every-second.ts';
+import { everySecond } from '../../platform/timers/every-second.ts';
 
 /**
  * How long the use of a new key may be postponed. Kubelets update a Secret in all pods within this time. The limit also

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { afterAll, vi } from 'vitest';
-import { stopEverySecond } from '../../../src/platform/net/every-second.ts';
+import { stopEverySecond } from '../../../src/platform/timers/every-second.ts';
 import { SEED } from './seed.ts';
 
 fc.configureGlobal({ seed: SEED });

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
 import { Listeners } from '../../../base/listeners.ts';
 import { type Answered, CONFLICT, isTemporary, type KubernetesProblem } from '../../../platform/kubernetes/client.ts';
-import { PassLoop } from '../../../platform/net/pass-loop.ts';
 import { writeAudit } from '../../../platform/observability/audit.ts';
+import { PassLoop } from '../../../platform/timers/pass-loop.ts';
 import { sessionFields } from '../sessions/audit-fields.ts';
 import type { SignIn } from '../sessions/sign-in.ts';
 import type { SessionStore } from '../sessions/store.ts';

@@ -9,7 +9,7 @@ import {
   type KubernetesProblem,
   parsed,
 } from '../../../platform/kubernetes/client.ts';
-import { PassLoop } from '../../../platform/net/pass-loop.ts';
+import { PassLoop } from '../../../platform/timers/pass-loop.ts';
 import { type Directive, supersedes } from '../../../store/directive.ts';
 import type { PolicyInForce } from './effective-policy.ts';
 import type { HeldDirectives } from './held.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nodeId, unixMillis } from '../../../../src/base/brands.ts';
-import { stopEverySecond } from '../../../../src/platform/net/every-second.ts';
+import { stopEverySecond } from '../../../../src/platform/timers/every-second.ts';
 import type { MeshTls } from '../../../../src/transport/tls/mesh-tls.ts';
 import { type Issued, makeCa, makeCertificate, parsed } from '../../../helpers/platform/certificates.ts';
 import { openMeshTls } from '../../../helpers/transport/mesh-tls.ts';

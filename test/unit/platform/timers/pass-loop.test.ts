@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { PassLoop } from '../../../../src/platform/net/pass-loop.ts';
+import { PassLoop } from '../../../../src/platform/timers/pass-loop.ts';
 import { freeze } from '../../../helpers/general/fake-time.ts';
 
 const PASS_MS = 10;
