@@ -5,10 +5,8 @@
 
 import { type Finding, notChecked, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
-import { SERVICE_ACCOUNT } from '../platform/kubernetes/access.ts';
-import { type Answered, isTemporary } from '../platform/kubernetes/client.ts';
-import type { Manifest } from './manifests.ts';
-import { type LiveNamespace, refusalText, unchecked } from './namespace.ts';
+import type { Manifest } from '../manifests/manifests.ts';
+import { type LiveNamespace, refusalText, unchecked } from '../manifests/namespace.ts';
 import {
   AGENT_CONTAINER,
   agentIn,
@@ -21,8 +19,10 @@ import {
   type Sidecar,
   type Workload,
   withoutAgent,
-} from './objects.ts';
-import { withResourcesPatch } from './patch.ts';
+} from '../manifests/objects.ts';
+import { withResourcesPatch } from '../manifests/patch.ts';
+import { SERVICE_ACCOUNT } from '../platform/kubernetes/access.ts';
+import { type Answered, isTemporary } from '../platform/kubernetes/client.ts';
 import type { NextPod } from './quota.ts';
 import { type Comparison, checkReservation, estimated } from './reservation.ts';
 import {

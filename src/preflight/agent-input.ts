@@ -2,12 +2,12 @@
 import { posix } from 'node:path';
 import { ok } from '../base/result.ts';
 import { short } from '../base/text.ts';
+import { fieldsOf, type Manifest } from '../manifests/manifests.ts';
+import { type LiveNamespace, refusalText } from '../manifests/namespace.ts';
+import { FILE_HOLDER, type FileHolder, type Sidecar } from '../manifests/objects.ts';
 import type { Environment } from '../platform/config/layer.ts';
 import { decodeText } from '../platform/files/decode-text.ts';
 import { MAX_BYTES } from '../platform/files/limits.ts';
-import { fieldsOf, type Manifest } from './manifests.ts';
-import { type LiveNamespace, refusalText } from './namespace.ts';
-import { FILE_HOLDER, type FileHolder, type Sidecar } from './objects.ts';
 
 /**
  * The places in which to look for the objects that the pod refers to. An object in the input takes precedence over the

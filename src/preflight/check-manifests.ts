@@ -1,17 +1,31 @@
 import { type Finding, notChecked, problem, warning } from '../base/finding.ts';
 import { ok } from '../base/result.ts';
 import { short } from '../base/text.ts';
+import {
+  describeQuotedNulls,
+  fieldsOf,
+  findSidecars,
+  InvalidManifests,
+  parseManifests,
+} from '../manifests/manifests.ts';
+import { LiveNamespace, refusalText, unchecked } from '../manifests/namespace.ts';
+import {
+  AUTOSCALER,
+  agentIn,
+  NETWORK_POLICY,
+  OBJECT,
+  SIDECAR_LABEL,
+  type Sidecar,
+  WORKLOAD,
+} from '../manifests/objects.ts';
 import type { KubernetesApi } from '../platform/kubernetes/client.ts';
 import { checkAdmission } from './admission.ts';
 import type { Surroundings } from './agent-input.ts';
 import { checkServiceType } from './gossip-port.ts';
 import { checkHelmFolder } from './helm-folder.ts';
 import { checkImage } from './image.ts';
-import { describeQuotedNulls, fieldsOf, findSidecars, InvalidManifests, parseManifests } from './manifests.ts';
 import { checkMember } from './member.ts';
-import { LiveNamespace, refusalText, unchecked } from './namespace.ts';
 import { agentFlows, checkIstio, checkPolicies, NAME_LABEL } from './network.ts';
-import { AUTOSCALER, agentIn, NETWORK_POLICY, OBJECT, SIDECAR_LABEL, type Sidecar, WORKLOAD } from './objects.ts';
 import { checkAutoscaler, checkPod } from './pod.ts';
 import { checkQuotas } from './quota.ts';
 import { checkReferences } from './references.ts';

@@ -1,9 +1,9 @@
 import { type Finding, notChecked, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
+import type { Manifest } from '../manifests/manifests.ts';
+import { INBOUND_LABEL, OBJECT, SERVICE_PORTS, type Sidecar } from '../manifests/objects.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import type { Surroundings } from './agent-input.ts';
-import type { Manifest } from './manifests.ts';
-import { INBOUND_LABEL, OBJECT, SERVICE_PORTS, type Sidecar } from './objects.ts';
 
 /**
  * Checks that the port of the invitation leads to the agent. It only warns, because a proxy outside the cluster may

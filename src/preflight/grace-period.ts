@@ -4,9 +4,9 @@
  */
 
 import { type Finding, warning } from '../base/finding.ts';
+import type { PodManifest, Sidecar } from '../manifests/objects.ts';
+import { withAgentPatch } from '../manifests/patch.ts';
 import type { Draft } from '../platform/config/draft.ts';
-import type { PodManifest, Sidecar } from './objects.ts';
-import { withAgentPatch } from './patch.ts';
 
 export const DRAIN_VARIABLE = 'MUSTER_DRAIN_TIMEOUT';
 const DEFAULT_GRACE_SECONDS = 30;

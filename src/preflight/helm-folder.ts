@@ -1,7 +1,7 @@
 /** A folder for Helm's post-renderer has Muster's objects, but the workload comes from the chart. */
 import { type Finding, problem } from '../base/finding.ts';
-import type { Manifest } from './manifests.ts';
-import { WORKLOAD } from './objects.ts';
+import type { Manifest } from '../manifests/manifests.ts';
+import { WORKLOAD } from '../manifests/objects.ts';
 
 interface HelmPlaces {
   /** The cluster's folder and the post-renderer's script, as words for the shell. */

@@ -2,10 +2,10 @@
 
 import { type Finding, notChecked, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
+import { fieldsOf, type Manifest } from '../manifests/manifests.ts';
+import { containersOf, HELM_RELEASE, type Sidecar } from '../manifests/objects.ts';
 import { numericOrder } from '../memberlist/verdict/order.ts';
 import { version } from '../platform/process/version.ts';
-import { fieldsOf, type Manifest } from './manifests.ts';
-import { containersOf, HELM_RELEASE, type Sidecar } from './objects.ts';
 
 /** Matches the release in a tag such as `0.9.0`, `v0.9.0` or `0.9.0-2`. */
 export const RELEASE_TAG = /^v?(\d{1,9}\.\d{1,9}\.\d{1,9})(?:[-_]|$)/;

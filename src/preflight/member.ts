@@ -1,9 +1,9 @@
 import { type Finding, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
+import { OBJECT, type Sidecar } from '../manifests/objects.ts';
 import { readSettings } from '../platform/config/read.ts';
 import { SETTING_LIST } from '../platform/config/settings.ts';
 import { agentEnvironment, mountedFile, type Surroundings } from './agent-input.ts';
-import { OBJECT, type Sidecar } from './objects.ts';
 import { podInput } from './settings.ts';
 
 /** This annotation of the overrides' ConfigMap records whose folder it is, as `MESH/ID`. */

@@ -2,8 +2,6 @@
 
 import { type Finding, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
-import type { Draft } from '../platform/config/draft.ts';
-import { addressOf } from '../platform/net/address.ts';
 import {
   agentIn,
   containersOf,
@@ -12,7 +10,9 @@ import {
   type PodManifest,
   type Policy,
   type Sidecar,
-} from './objects.ts';
+} from '../manifests/objects.ts';
+import type { Draft } from '../platform/config/draft.ts';
+import { addressOf } from '../platform/net/address.ts';
 
 export const NAME_LABEL = 'kubernetes.io/metadata.name';
 const SIDES = { ingress: 'from', egress: 'to' } as const;

@@ -2,10 +2,17 @@
 import { posix } from 'node:path';
 import { type Finding, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
+import {
+  AUTOSCALER,
+  type Container,
+  containersOf,
+  SIDECAR_LABEL,
+  type Sidecar,
+  type Workload,
+} from '../manifests/objects.ts';
+import { withAgentPatch } from '../manifests/patch.ts';
 import type { Draft } from '../platform/config/draft.ts';
 import { checkGracePeriod } from './grace-period.ts';
-import { AUTOSCALER, type Container, containersOf, SIDECAR_LABEL, type Sidecar, type Workload } from './objects.ts';
-import { withAgentPatch } from './patch.ts';
 import { hasTooLittleMemory, LEAST_MEMORY } from './resources.ts';
 
 export function checkPod(sidecar: Sidecar, settings: Draft): readonly Finding[] {

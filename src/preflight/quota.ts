@@ -3,9 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Finding, problem } from '../base/finding.ts';
 import { ok } from '../base/result.ts';
 import { counted, short } from '../base/text.ts';
-import type { Answered } from '../platform/kubernetes/client.ts';
-import type { Manifest } from './manifests.ts';
-import { type LiveNamespace, refusalText, unchecked } from './namespace.ts';
+import type { Manifest } from '../manifests/manifests.ts';
+import { type LiveNamespace, refusalText, unchecked } from '../manifests/namespace.ts';
 import {
   AGENT_CONTAINER,
   type Container,
@@ -17,8 +16,9 @@ import {
   type Quota,
   WORKLOAD,
   type Workload,
-} from './objects.ts';
-import { withResourcesPatch } from './patch.ts';
+} from '../manifests/objects.ts';
+import { withResourcesPatch } from '../manifests/patch.ts';
+import type { Answered } from '../platform/kubernetes/client.ts';
 import { amountOf, COMPUTE, podAmount, quantityOf, SUGGESTED_CPU_LIMIT } from './resources.ts';
 
 const WHAT = 'quota';

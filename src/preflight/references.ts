@@ -5,9 +5,9 @@
 
 import { type Finding, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
+import { type Manifest, parsedOnDemand } from '../manifests/manifests.ts';
+import { containersOf, INGRESS_TLS, OBJECT, type Reference, type Sidecar, WORKLOAD } from '../manifests/objects.ts';
 import { findHolder, type Surroundings } from './agent-input.ts';
-import { type Manifest, parsedOnDemand } from './manifests.ts';
-import { containersOf, INGRESS_TLS, OBJECT, type Reference, type Sidecar, WORKLOAD } from './objects.ts';
 
 /**
  * Common kinds of objects that never create a Secret. Any other kind but Ingress and Namespace is assumed to, because

@@ -10,8 +10,8 @@ import {
   type PodManifest,
   type Workload,
   withoutAgent,
-} from './objects.ts';
-import { type Operation, POD_SPEC, withPatch, withResourcesPatch } from './patch.ts';
+} from '../manifests/objects.ts';
+import { type Operation, POD_SPEC, withPatch, withResourcesPatch } from '../manifests/patch.ts';
 import {
   COMPUTE,
   isGuaranteed,

@@ -2,7 +2,7 @@
  * Computes with Kubernetes requests and limits. An "amount" is a whole number: millicores for CPU, and otherwise bytes
  * or a count.
  */
-import type { Container, ContainerLimit, PodManifest, Resources } from './objects.ts';
+import type { Container, ContainerLimit, PodManifest, Resources } from '../manifests/objects.ts';
 
 /** The CPU limit that is suggested for the agent if something demands a limit. */
 export const SUGGESTED_CPU_LIMIT = '500m';

@@ -1,8 +1,8 @@
 /** Compares the service URL with the Ingresses and HTTPRoutes among the manifests. */
 import * as z from 'zod';
 import { short } from '../base/text.ts';
-import { type Manifest, parsedOnDemand } from './manifests.ts';
-import { listOf } from './objects.ts';
+import { type Manifest, parsedOnDemand } from '../manifests/manifests.ts';
+import { listOf } from '../manifests/objects.ts';
 
 const INGRESS_PATH = z.object({ path: z.string().default('/'), pathType: z.string().default('') });
 const INGRESS = z.object({

@@ -1,7 +1,7 @@
 import { type Finding, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
-import type { Manifest } from './manifests.ts';
-import { SERVICE_PORTS, type Sidecar } from './objects.ts';
+import type { Manifest } from '../manifests/manifests.ts';
+import { SERVICE_PORTS, type Sidecar } from '../manifests/objects.ts';
 
 export const AGENT_LABEL = 'muster.internal/agent';
 

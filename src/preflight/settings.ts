@@ -5,6 +5,8 @@ import { invariant } from '../base/invariant.ts';
 import { isPem } from '../base/secrets.ts';
 import { short } from '../base/text.ts';
 import { lastValidTime } from '../directives/renewed-certificate.ts';
+import { unchecked } from '../manifests/namespace.ts';
+import type { Sidecar } from '../manifests/objects.ts';
 import type { Draft } from '../platform/config/draft.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
 import { type Environment, unknownVariables } from '../platform/config/layer.ts';
@@ -26,8 +28,6 @@ import { validityOf } from '../platform/security/certificate.ts';
 import { parseCertificates, parseCredentials } from '../platform/security/credentials.ts';
 import { agentEnvironment, type MountedFile, mountedFile, type Surroundings } from './agent-input.ts';
 import { checkGossipPort } from './gossip-port.ts';
-import { unchecked } from './namespace.ts';
-import type { Sidecar } from './objects.ts';
 import { portsOfProbedPath, probedPaths, serverPorts } from './pod.ts';
 
 /**

@@ -4,9 +4,9 @@
 
 import { short } from '../base/text.ts';
 import { CHECK_TIMEOUT_MS } from '../checks/pod/server-checks.ts';
+import { AGENT_CONTAINER, containersOf, type Workload } from '../manifests/objects.ts';
 import { checkedAddress } from '../platform/config/self-check.ts';
 import { isLoopback } from '../platform/net/address.ts';
-import { AGENT_CONTAINER, containersOf, type Workload } from '../preflight/objects.ts';
 import { settingWithPodAddress } from './pod-address.ts';
 import { type Check, type Choice, listed, portsOf, titleOf } from './server.ts';
 

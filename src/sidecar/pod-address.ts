@@ -3,7 +3,7 @@
  * something else, such as where peers reach a cache, and must not change, so a setting counts only with good evidence.
  */
 import { short } from '../base/text.ts';
-import type { Container } from '../preflight/objects.ts';
+import type { Container } from '../manifests/objects.ts';
 
 /**
  * Matches the whole name of a setting that is plainly for the server's own listener, such as `--bind`, `SERVER_ADDRESS`

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
+import { InvalidManifests } from '../manifests/manifests.ts';
 import { formatProblem } from '../platform/config/problem.ts';
-import { InvalidManifests } from '../preflight/manifests.ts';
 import { overridesIn } from '../preflight/settings.ts';
 import { outdatedFiles } from './earlier.ts';
 import { filesOf, type Image, optionsOf, type Plan, unpinned } from './files.ts';

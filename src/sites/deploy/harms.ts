@@ -2,7 +2,7 @@
 import { format } from 'node:util';
 import { isRecord } from '../../base/json.ts';
 import { firstOf, printable, short } from '../../base/text.ts';
-import { AGENT_CONTAINER, FILE_HOLDER, WORKLOAD } from '../../preflight/objects.ts';
+import { AGENT_CONTAINER, FILE_HOLDER, WORKLOAD } from '../../manifests/objects.ts';
 import { maintenanceIn } from '../../preflight/settings.ts';
 import { type Change, contentOf } from './changes.ts';
 import { isMusters, isOverrides, type KubernetesObject, titleOf } from './objects.ts';

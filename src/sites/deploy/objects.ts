@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { parseJson } from '../../base/json.ts';
 import { ExplainedError, short } from '../../base/text.ts';
-import { documentsIn, parsedOnDemand, parseManifests } from '../../preflight/manifests.ts';
+import { documentsIn, parsedOnDemand, parseManifests } from '../../manifests/manifests.ts';
 
 const TEXTS = z.record(z.string(), z.string());
 

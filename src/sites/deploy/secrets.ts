@@ -6,9 +6,9 @@ import { randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import { err, type Result } from '../../base/result.ts';
 import { ExplainedError } from '../../base/text.ts';
+import { refusalText } from '../../manifests/namespace.ts';
 import { decodeText } from '../../platform/files/decode-text.ts';
 import { allowing, CONFLICT, type KubernetesApi, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
-import { refusalText } from '../../preflight/namespace.ts';
 import { missingTokens } from './plan.ts';
 import { AGENT_SECRET, READERS_SECRET, type Target } from './target.ts';
 

@@ -2,10 +2,10 @@
 import { resolve } from 'node:path';
 import * as z from 'zod';
 import { ExplainedError, printable, short } from '../../base/text.ts';
+import { findSidecars, parseManifests } from '../../manifests/manifests.ts';
+import { LiveNamespace, refusalText } from '../../manifests/namespace.ts';
 import { type Answered, allowing, type KubernetesApi, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
-import { findSidecars, parseManifests } from '../../preflight/manifests.ts';
 import { MEMBER_ANNOTATION } from '../../preflight/member.ts';
-import { LiveNamespace, refusalText } from '../../preflight/namespace.ts';
 import { memberIn } from './invitation.ts';
 import type { Kubectl } from './kubectl.ts';
 import {

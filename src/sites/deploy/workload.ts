@@ -1,7 +1,7 @@
 /** What a stored workload says about its owner and its rollout. */
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { WORKLOAD } from '../../preflight/objects.ts';
+import { WORKLOAD } from '../../manifests/objects.ts';
 import type { KubernetesObject } from './objects.ts';
 import type { ClusterFacts } from './plan.ts';
 

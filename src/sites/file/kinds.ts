@@ -2,11 +2,11 @@
 import { formatSelector, type LabelSelector, parseLabelSelector } from '../../base/label-selector.ts';
 import { DNS_SUBDOMAIN } from '../../base/metadata.ts';
 import { err, ok } from '../../base/result.ts';
+import { WORKLOAD } from '../../manifests/objects.ts';
 import { type Kind, orNone, single, text } from '../../platform/config/kind.ts';
 import { ADVERTISED, maskCredentials, PATH } from '../../platform/config/kinds.ts';
 import { type HostPort, withGossipPort } from '../../platform/net/address.ts';
 import { RELEASE_TAG } from '../../preflight/image.ts';
-import { WORKLOAD } from '../../preflight/objects.ts';
 import * as patterns from '../../sidecar/patterns.ts';
 import type { Site, SiteImage } from './sites.ts';
 

@@ -2,9 +2,9 @@
 import type { NodeId } from '../../base/brands.ts';
 import type { LabelSelector } from '../../base/label-selector.ts';
 import { ExplainedError } from '../../base/text.ts';
+import type { Labels, Workload } from '../../manifests/objects.ts';
 import type { EffectiveConfig } from '../../platform/config/effective.ts';
 import type { HostPort } from '../../platform/net/address.ts';
-import type { Labels, Workload } from '../../preflight/objects.ts';
 
 /** The folder beside the file that holds a folder for each site. */
 export const TREE = 'sites';

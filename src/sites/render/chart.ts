@@ -1,9 +1,9 @@
 /** Marks the workload of a Helm chart, which `muster render` never sees. */
 import * as z from 'zod';
 import { invariant } from '../../base/invariant.ts';
-import { fieldsOf, InvalidManifests, type Manifest } from '../../preflight/manifests.ts';
-import { HELM_RELEASE, SIDECAR_LABEL, WORKLOAD } from '../../preflight/objects.ts';
-import { formatOperation, type Operation } from '../../preflight/patch.ts';
+import { fieldsOf, InvalidManifests, type Manifest } from '../../manifests/manifests.ts';
+import { HELM_RELEASE, SIDECAR_LABEL, WORKLOAD } from '../../manifests/objects.ts';
+import { formatOperation, type Operation } from '../../manifests/patch.ts';
 import type { Image } from '../../sidecar/files.ts';
 import { labellingComponent, labelOperation } from '../../sidecar/label.ts';
 import { listed } from '../../sidecar/server.ts';

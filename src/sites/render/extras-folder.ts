@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { formatOperation } from '../../manifests/patch.ts';
 import { readSmallFile } from '../../platform/files/read.ts';
-import { formatOperation } from '../../preflight/patch.ts';
 import { entry, indented, KUSTOMIZATION } from '../../sidecar/snippets.ts';
 import type { Site, Sites } from '../file/sites.ts';
 import { type Copy, fileCopy, folderCopy, NO_COPY } from './copies.ts';

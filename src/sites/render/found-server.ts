@@ -1,4 +1,4 @@
-import { type Labels, SIDECAR_LABEL } from '../../preflight/objects.ts';
+import { type Labels, SIDECAR_LABEL } from '../../manifests/objects.ts';
 import type { Check } from '../../sidecar/server.ts';
 
 export const LABEL = `the label ${SIDECAR_LABEL}: "true"`;

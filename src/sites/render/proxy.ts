@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { formatSelector } from '../../base/label-selector.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
+import { findSidecars, type Manifest } from '../../manifests/manifests.ts';
+import { OBJECT } from '../../manifests/objects.ts';
 import { missesOf } from '../../memberlist/services/usable-services.ts';
 import { readSmallFile } from '../../platform/files/read.ts';
-import { findSidecars, type Manifest } from '../../preflight/manifests.ts';
-import { OBJECT } from '../../preflight/objects.ts';
 import { entry } from '../../sidecar/snippets.ts';
 import { isInDomain, isSelected, proxiedSites } from '../file/proxied.ts';
 import type { ProxySettings, Site } from '../file/sites.ts';

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CLUSTER_LIST } from '../../admin/folder/files.ts';
 import { ExplainedError, printable } from '../../base/text.ts';
-import { parseManifests } from '../../preflight/manifests.ts';
+import { parseManifests } from '../../manifests/manifests.ts';
 import { type Site, type Sites, TREE } from '../file/sites.ts';
 import { planExtras } from './extras-folder.ts';
 import { changeOf, FILE_LIST, type FolderChange } from './generated.ts';

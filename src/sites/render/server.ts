@@ -2,8 +2,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { printable, short } from '../../base/text.ts';
-import { InvalidManifests, type Manifest, parseManifests } from '../../preflight/manifests.ts';
-import { WORKLOAD } from '../../preflight/objects.ts';
+import { InvalidManifests, type Manifest, parseManifests } from '../../manifests/manifests.ts';
+import { WORKLOAD } from '../../manifests/objects.ts';
 import { checkDoubts, headerNotes, workloadDoubts } from '../../sidecar/doubts.ts';
 import { type Image, podPatchesOf } from '../../sidecar/files.ts';
 import { labelComponent } from '../../sidecar/label.ts';

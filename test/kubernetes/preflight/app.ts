@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { PodManifest } from '../../../src/preflight/objects.ts';
+import type { PodManifest } from '../../../src/manifests/objects.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import type { ApiServer } from '../lab/api-server.ts';

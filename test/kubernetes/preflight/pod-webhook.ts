@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
-import type { PodManifest } from '../../../src/preflight/objects.ts';
+import type { PodManifest } from '../../../src/manifests/objects.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { receivedBody } from '../../helpers/general/http-messages.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseManifests } from '../../../src/preflight/manifests.ts';
+import { parseManifests } from '../../../src/manifests/manifests.ts';
 import { unroutedUrl } from '../../../src/preflight/routes.ts';
 import { documents, ingress } from '../../helpers/cli/sidecar-manifests.ts';
 

@@ -1,11 +1,11 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { readPolicyFile } from '../../../../src/cli/policy/check.ts';
+import { parseManifests } from '../../../../src/manifests/manifests.ts';
 import { readOverrides } from '../../../../src/platform/config/overrides.ts';
 import { formatProblem } from '../../../../src/platform/config/problem.ts';
 import { readInput } from '../../../../src/platform/files/read.ts';
 import { configInput } from '../../../../src/platform/process/config-input.ts';
-import { parseManifests } from '../../../../src/preflight/manifests.ts';
 import { fileWith } from '../../../helpers/platform/saved-as.ts';
 import { configOf, inputOf } from '../config/inputs.ts';
 

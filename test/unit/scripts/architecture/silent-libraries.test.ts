@@ -22,6 +22,7 @@ describe('the libraries behind the commands print nothing', () => {
     'sync',
     'sidecar',
     'preflight',
+    'manifests',
   ])('src/%s does not use the terminal', (folder) => {
     const files = readdirSync(join(SRC, folder), { recursive: true, encoding: 'utf8' }).filter((name) =>
       name.endsWith('.ts'),
