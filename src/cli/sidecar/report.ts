@@ -3,10 +3,10 @@ import { dirname, join } from 'node:path';
 import { isSea } from 'node:sea';
 import { shellWord } from '../../admin/invitation/advice.ts';
 import { asLines, printable, short } from '../../base/text.ts';
-import { headerNotes } from '../../sidecar/doubts.ts';
-import { type Image, optionsOf, type Plan } from '../../sidecar/files.ts';
-import { OWN_COMPONENT } from '../../sidecar/folder.ts';
-import { titleOf } from '../../sidecar/server.ts';
+import { OWN_COMPONENT } from '../../sites/render/component.ts';
+import { type Image, optionsOf, type Plan } from '../../sites/render/entries.ts';
+import { titleOf } from '../../sites/server/choice.ts';
+import { headerNotes } from '../../sites/server/doubts.ts';
 
 /**
  * Returns the text that says what was written, and which commands deploy it.

@@ -1,5 +1,5 @@
+import type { Kubectl } from '../kubectl.ts';
 import { type Change, changesOf } from './changes.ts';
-import type { Kubectl } from './kubectl.ts';
 import { keyOf, printedIn, type Rendered, textOf } from './objects.ts';
 
 const FROM_INPUT = ['--filename', '-', '--output', 'json'];

@@ -6,8 +6,8 @@ import { findSidecars, parseManifests } from '../../manifests/manifests.ts';
 import { LiveNamespace, refusalText } from '../../manifests/namespace.ts';
 import { type Answered, allowing, type KubernetesApi, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
 import { MEMBER_ANNOTATION } from '../../preflight/member.ts';
+import type { Kubectl } from '../kubectl.ts';
 import { memberIn } from './invitation.ts';
-import type { Kubectl } from './kubectl.ts';
 import {
   holdsCredentials,
   isOverrides,

@@ -7,7 +7,7 @@ import { type Kind, orNone, single, text } from '../../platform/config/kind.ts';
 import { ADVERTISED, maskCredentials, PATH } from '../../platform/config/kinds.ts';
 import { type HostPort, withGossipPort } from '../../platform/net/address.ts';
 import { RELEASE_TAG } from '../../preflight/image.ts';
-import * as patterns from '../../sidecar/patterns.ts';
+import * as patterns from './patterns.ts';
 import type { Site, SiteImage } from './sites.ts';
 
 const MAX_NAME_LENGTH = 253;

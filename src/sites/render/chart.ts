@@ -4,12 +4,12 @@ import { invariant } from '../../base/invariant.ts';
 import { fieldsOf, InvalidManifests, type Manifest } from '../../manifests/manifests.ts';
 import { HELM_RELEASE, SIDECAR_LABEL, WORKLOAD } from '../../manifests/objects.ts';
 import { formatOperation, type Operation } from '../../manifests/patch.ts';
-import type { Image } from '../../sidecar/files.ts';
-import { labellingComponent, labelOperation } from '../../sidecar/label.ts';
-import { listed } from '../../sidecar/server.ts';
-import { entry, patch, patchesEntry } from '../../sidecar/snippets.ts';
 import type { Site } from '../file/sites.ts';
+import { listed } from '../server/choice.ts';
+import type { Image } from './entries.ts';
 import { LABEL, labelAdvice, type Server } from './found-server.ts';
+import { labellingComponent, labelOperation } from './label.ts';
+import { entry, patch, patchesEntry } from './snippets.ts';
 
 const RENDERERS = '/spec/postRenderers';
 const RELEASE = z.object({

@@ -9,9 +9,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { version } from '../../platform/process/version.ts';
-import { copyOf } from '../../sidecar/folder.ts';
-import { KUSTOMIZATION } from '../../sidecar/snippets.ts';
 import type { Site } from '../file/sites.ts';
+import { copyOf } from './component.ts';
+import { KUSTOMIZATION } from './snippets.ts';
 
 export interface Copy {
   /** The content of each file to write, by its path in `generated`. */

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatOperation } from '../../manifests/patch.ts';
 import { readSmallFile } from '../../platform/files/read.ts';
-import { entry, indented, KUSTOMIZATION } from '../../sidecar/snippets.ts';
 import type { Site, Sites } from '../file/sites.ts';
 import { type Copy, fileCopy, folderCopy, NO_COPY } from './copies.ts';
 import { FILE_LIST, type FolderPlan, HEADER } from './generated.ts';
 import { refuseOtherManifests } from './own-files.ts';
 import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
 import { proxyEntries, proxyPatches, proxyWarnings, type Readers } from './proxy.ts';
+import { entry, indented, KUSTOMIZATION } from './snippets.ts';
 
 /** The files that come with this program. Their relative paths are the same in the sources and in a build. */
 const OWN_PROXY = fileURLToPath(new URL('../../../examples/failover', import.meta.url));

@@ -1,5 +1,5 @@
 import { type Labels, SIDECAR_LABEL } from '../../manifests/objects.ts';
-import type { Check } from '../../sidecar/server.ts';
+import type { Check } from '../server/choice.ts';
 
 export const LABEL = `the label ${SIDECAR_LABEL}: "true"`;
 

@@ -17,11 +17,11 @@ import { asLines, ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { leaveToOwner, makeFolder } from '../../platform/files/owner.ts';
 import { fileErrorReason, readIfExists } from '../../platform/files/read.ts';
-import { filesBelow } from '../../sidecar/files-below.ts';
-import { modeOf } from '../../sidecar/folder.ts';
-import { listed } from '../../sidecar/server.ts';
-import { KUSTOMIZATION } from '../../sidecar/snippets.ts';
+import { listed } from '../server/choice.ts';
+import { modeOf } from './component.ts';
+import { filesBelow } from './files-below.ts';
 import { GENERATED } from './paths.ts';
+import { KUSTOMIZATION } from './snippets.ts';
 
 export const FILE_LIST = 'files.txt';
 const LIST_HEADER = '# "muster render" has written these files. It replaces and deletes no others.';

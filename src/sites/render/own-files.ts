@@ -5,11 +5,11 @@ import * as z from 'zod';
 import { contentOf, parseYaml } from '../../platform/config/yaml.ts';
 import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { readIfExists } from '../../platform/files/read.ts';
-import type { Image } from '../../sidecar/files.ts';
-import { checkOtherManifests } from '../../sidecar/other-manifests.ts';
-import { KUSTOMIZATION } from '../../sidecar/snippets.ts';
 import type { Site, Sites } from '../file/sites.ts';
+import type { Image } from './entries.ts';
+import { checkOtherManifests } from './other-manifests.ts';
 import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
+import { KUSTOMIZATION } from './snippets.ts';
 
 const PATHS = z.array(z.string().transform((path) => posix.join(path, '.').replace(/\/$/, ''))).catch([]);
 const OWN_KUSTOMIZATION = z.object({

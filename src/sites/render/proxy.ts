@@ -6,9 +6,9 @@ import { findSidecars, type Manifest } from '../../manifests/manifests.ts';
 import { OBJECT } from '../../manifests/objects.ts';
 import { missesOf } from '../../memberlist/services/usable-services.ts';
 import { readSmallFile } from '../../platform/files/read.ts';
-import { entry } from '../../sidecar/snippets.ts';
 import { isInDomain, isSelected, proxiedSites } from '../file/proxied.ts';
 import type { ProxySettings, Site } from '../file/sites.ts';
+import { entry } from './snippets.ts';
 
 const READERS = 'muster-readers';
 const READERS_LABEL = 'muster.internal/readers';

@@ -8,6 +8,11 @@ import { overridesWarnings } from '../../platform/config/overrides.ts';
 import type { ConfigProblem } from '../../platform/config/problem.ts';
 import { version } from '../../platform/process/version.ts';
 import { overridesIn, podInput } from '../../preflight/settings.ts';
+import { CLUSTER_KINDS } from '../file/keys.ts';
+import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
+import type { Check } from '../server/choice.ts';
+import { componentIn, missingOption, OWN_COMPONENT } from './component.ts';
+import { folderCopy } from './copies.ts';
 import {
   agentEntries,
   type Image,
@@ -16,18 +21,13 @@ import {
   tlsRoute,
   unpinned,
   unsetNamespaceEntry,
-} from '../../sidecar/files.ts';
-import { componentIn, missingOption, OWN_COMPONENT } from '../../sidecar/folder.ts';
-import type { Check } from '../../sidecar/server.ts';
-import { entry, KUSTOMIZATION } from '../../sidecar/snippets.ts';
-import { CLUSTER_KINDS } from '../file/keys.ts';
-import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
-import { folderCopy } from './copies.ts';
+} from './entries.ts';
 import type { Server } from './found-server.ts';
 import { type FolderPlan, HEADER } from './generated.ts';
 import { checkOwnFiles } from './own-files.ts';
 import { GENERATED, siteFolder } from './paths.ts';
 import { serverOf } from './server.ts';
+import { entry, KUSTOMIZATION } from './snippets.ts';
 
 const COMPONENT = 'muster';
 

@@ -4,16 +4,16 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { printable, short } from '../../base/text.ts';
 import { InvalidManifests, type Manifest, parseManifests } from '../../manifests/manifests.ts';
 import { WORKLOAD } from '../../manifests/objects.ts';
-import { checkDoubts, headerNotes, workloadDoubts } from '../../sidecar/doubts.ts';
-import { type Image, podPatchesOf } from '../../sidecar/files.ts';
-import { labelComponent } from '../../sidecar/label.ts';
-import type { Remedies } from '../../sidecar/remedies.ts';
-import { checkOfProbe, chooseWorkload, refuseWrongGuess, titleOf } from '../../sidecar/server.ts';
-import { KUSTOMIZATION } from '../../sidecar/snippets.ts';
 import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
+import { checkOfProbe, chooseWorkload, refuseWrongGuess, titleOf } from '../server/choice.ts';
+import { checkDoubts, headerNotes, workloadDoubts } from '../server/doubts.ts';
+import type { Remedies } from '../server/remedies.ts';
 import { fluxServer, helmServer } from './chart.ts';
+import { type Image, podPatchesOf } from './entries.ts';
 import { LABEL, labelAdvice, type Server } from './found-server.ts';
+import { labelComponent } from './label.ts';
 import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
+import { KUSTOMIZATION } from './snippets.ts';
 
 const KUSTOMIZATION_NAMES = [KUSTOMIZATION, 'kustomization.yml', 'Kustomization'];
 const REMEDIES: Remedies = {

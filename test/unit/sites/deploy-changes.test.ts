@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { changeLines, changesOf } from '../../../src/sites/deploy/changes.ts';
 import { harmsOf } from '../../../src/sites/deploy/harms.ts';
-import { shownError } from '../../../src/sites/deploy/kubectl.ts';
 import { holdsCredentials, type KubernetesObject } from '../../../src/sites/deploy/objects.ts';
 import { ownerOf, rolloutOf } from '../../../src/sites/deploy/workload.ts';
+import { shownError } from '../../../src/sites/kubectl.ts';
 
 const DONE: object = { observedGeneration: 1, conditions: [{ type: 'Progressing', reason: 'NewReplicaSetAvailable' }] };
 const AGENT = { name: 'muster', image: 'muster:2' };

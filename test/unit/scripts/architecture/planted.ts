@@ -147,7 +147,6 @@ export const UNAWAITED: readonly Planted[] = [
 const FORBIDDEN: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'imports-by-the-rows': {
     sites: 'cli/terminal',
-    sidecar: 'cli/terminal',
     preflight: 'cli/doctor',
     manifests: 'preflight',
     sync: 'cli/terminal',
@@ -185,7 +184,6 @@ const FORBIDDEN: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'imports-by-the-table': {
     'cli/demo': 'node',
     'cli/terminal': 'cli',
-    sidecar: 'admin',
     preflight: 'transport',
     manifests: 'memberlist',
     sync: 'node',

@@ -20,7 +20,6 @@ describe('the libraries behind the commands print nothing', () => {
     'sign-in/api-client',
     'remote',
     'sync',
-    'sidecar',
     'preflight',
     'manifests',
   ])('src/%s does not use the terminal', (folder) => {

@@ -1,7 +1,7 @@
 /** Formats the parts of a kustomization.yaml, in the style that Muster's manual uses. */
 
-import { formatOperation, type Operation } from '../manifests/patch.ts';
-import { stringifyYaml } from '../platform/config/yaml-writer.ts';
+import { formatOperation, type Operation } from '../../manifests/patch.ts';
+import { stringifyYaml } from '../../platform/config/yaml-writer.ts';
 
 /** The file by which Kustomize recognises a folder. */
 export const KUSTOMIZATION = 'kustomization.yaml';

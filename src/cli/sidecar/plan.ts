@@ -1,14 +1,14 @@
 import { basename, dirname, resolve } from 'node:path';
-import { short } from '../base/text.ts';
-import { InvalidManifests, type Manifest, parseManifests } from '../manifests/manifests.ts';
-import { FILE_HOLDER } from '../manifests/objects.ts';
-import type { EffectiveConfig } from '../platform/config/effective.ts';
-import { unroutedUrl } from '../preflight/routes.ts';
-import { checkDoubts, workloadDoubts } from './doubts.ts';
-import { type Image, type Plan, podPatchesOf } from './files.ts';
+import { short } from '../../base/text.ts';
+import { InvalidManifests, type Manifest, parseManifests } from '../../manifests/manifests.ts';
+import { FILE_HOLDER } from '../../manifests/objects.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { unroutedUrl } from '../../preflight/routes.ts';
+import { type Image, type Plan, podPatchesOf } from '../../sites/render/entries.ts';
+import { checkOfProbe, chooseWorkload, refuseWrongGuess, titleOf } from '../../sites/server/choice.ts';
+import { checkDoubts, workloadDoubts } from '../../sites/server/doubts.ts';
+import { FLAG_REMEDIES } from '../../sites/server/remedies.ts';
 import { textForKustomize } from './manifest-text.ts';
-import { FLAG_REMEDIES } from './remedies.ts';
-import { checkOfProbe, chooseWorkload, refuseWrongGuess, titleOf } from './server.ts';
 
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 const MAX_SYNTAX_WARNINGS = 3;

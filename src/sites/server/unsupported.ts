@@ -1,8 +1,8 @@
 /** Finds objects that may run the user's server, but that the component cannot add the agent to. */
 import * as z from 'zod';
-import { short } from '../base/text.ts';
-import { type Manifest, parsedOnDemand } from '../manifests/manifests.ts';
-import { WORKLOAD } from '../manifests/objects.ts';
+import { short } from '../../base/text.ts';
+import { type Manifest, parsedOnDemand } from '../../manifests/manifests.ts';
+import { WORKLOAD } from '../../manifests/objects.ts';
 
 const SUPPORTED_KINDS: readonly string[] = WORKLOAD.shape.kind.options;
 /** A Job has a pod template but is no server, and a CustomResourceDefinition is too large to parse for nothing. */

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExplainedError, printable } from '../base/text.ts';
-import { codeOf, fileErrorReason } from '../platform/files/read.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
+import { codeOf, fileErrorReason } from '../../platform/files/read.ts';
 
 const MAX_ENTRIES = 10_000;
 

@@ -4,11 +4,11 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ExplainedError, printable } from '../base/text.ts';
-import { MAX_BYTES } from '../platform/files/limits.ts';
-import { readSmallFile } from '../platform/files/read.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
+import { MAX_BYTES } from '../../platform/files/limits.ts';
+import { readSmallFile } from '../../platform/files/read.ts';
+import { listed } from '../server/choice.ts';
 import { filesBelow } from './files-below.ts';
-import { listed } from './server.ts';
 
 /** Matches the files that Flux, Argo CD or Kustomize deploys, whatever they contain. */
 const SOURCE_NAME = /^(?:kustomization\.ya?ml|Kustomization|Chart\.yaml)$|\.jsonnet$/;

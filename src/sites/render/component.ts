@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { open, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ExplainedError, printable } from '../base/text.ts';
-import { MAX_BYTES } from '../platform/files/limits.ts';
-import { leaveToOwner, makeFolder } from '../platform/files/owner.ts';
-import { fileErrorReason, readIfExists, readSmallFile } from '../platform/files/read.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
+import { MAX_BYTES } from '../../platform/files/limits.ts';
+import { leaveToOwner, makeFolder } from '../../platform/files/owner.ts';
+import { fileErrorReason, readIfExists, readSmallFile } from '../../platform/files/read.ts';
 import { filesBelow } from './files-below.ts';
 import { KUSTOMIZATION } from './snippets.ts';
 
@@ -14,7 +14,7 @@ import { KUSTOMIZATION } from './snippets.ts';
  * The folder of the Kustomize component that comes with this program. The relative path is the same in the sources and
  * in a build.
  */
-export const OWN_COMPONENT = fileURLToPath(new URL('../../deploy/sidecar', import.meta.url));
+export const OWN_COMPONENT = fileURLToPath(new URL('../../../deploy/sidecar', import.meta.url));
 
 export interface Component {
   /** The name of the agent's image in the component, which `images` in a kustomization replaces. */

@@ -2,13 +2,13 @@
  * Warns where the choice of the server is a guess, and where the agent's check may fail although the kubelet's passes.
  */
 
-import { short } from '../base/text.ts';
-import { CHECK_TIMEOUT_MS } from '../checks/pod/server-checks.ts';
-import { AGENT_CONTAINER, containersOf, type Workload } from '../manifests/objects.ts';
-import { checkedAddress } from '../platform/config/self-check.ts';
-import { isLoopback } from '../platform/net/address.ts';
+import { short } from '../../base/text.ts';
+import { CHECK_TIMEOUT_MS } from '../../checks/pod/server-checks.ts';
+import { AGENT_CONTAINER, containersOf, type Workload } from '../../manifests/objects.ts';
+import { checkedAddress } from '../../platform/config/self-check.ts';
+import { isLoopback } from '../../platform/net/address.ts';
+import { type Check, type Choice, listed, portsOf, titleOf } from './choice.ts';
 import { settingWithPodAddress } from './pod-address.ts';
-import { type Check, type Choice, listed, portsOf, titleOf } from './server.ts';
 
 const CHECK_TIMEOUT_S = CHECK_TIMEOUT_MS / 1_000;
 

@@ -1,10 +1,10 @@
 /** Finds the user's server in manifests, and the check that its readiness probe suggests. */
 import * as z from 'zod';
-import { firstOf, quote, short } from '../base/text.ts';
-import { fieldsOf, InvalidManifests, type Manifest } from '../manifests/manifests.ts';
-import { type Container, containersOf, SIDECAR_LABEL, WORKLOAD, type Workload } from '../manifests/objects.ts';
-import { checkedAddress } from '../platform/config/self-check.ts';
-import { formatHostPort, isLoopback } from '../platform/net/address.ts';
+import { firstOf, quote, short } from '../../base/text.ts';
+import { fieldsOf, InvalidManifests, type Manifest } from '../../manifests/manifests.ts';
+import { type Container, containersOf, SIDECAR_LABEL, WORKLOAD, type Workload } from '../../manifests/objects.ts';
+import { checkedAddress } from '../../platform/config/self-check.ts';
+import { formatHostPort, isLoopback } from '../../platform/net/address.ts';
 import type { Remedies } from './remedies.ts';
 import { unsupportedWorkloads } from './unsupported.ts';
 

@@ -1,11 +1,11 @@
 import { isIP } from 'node:net';
-import { err, type Result } from '../base/result.ts';
-import type { EffectiveConfig } from '../platform/config/effective.ts';
-import { loadConfig } from '../platform/config/load.ts';
-import { formatProblem } from '../platform/config/problem.ts';
-import { MAX_BYTES } from '../platform/files/limits.ts';
-import { readInput } from '../platform/files/read.ts';
-import { podInput } from '../preflight/settings.ts';
+import { err, type Result } from '../../base/result.ts';
+import type { EffectiveConfig } from '../../platform/config/effective.ts';
+import { loadConfig } from '../../platform/config/load.ts';
+import { formatProblem } from '../../platform/config/problem.ts';
+import { MAX_BYTES } from '../../platform/files/limits.ts';
+import { readInput } from '../../platform/files/read.ts';
+import { podInput } from '../../preflight/settings.ts';
 
 /** Returns the settings that an agent would take from an invitation, or the reasons why it cannot be used. */
 export async function readInvitation(

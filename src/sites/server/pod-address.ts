@@ -2,8 +2,8 @@
  * Finds settings that suggest that a server listens only at its pod's IP address. Most uses of that address mean
  * something else, such as where peers reach a cache, and must not change, so a setting counts only with good evidence.
  */
-import { short } from '../base/text.ts';
-import type { Container } from '../manifests/objects.ts';
+import { short } from '../../base/text.ts';
+import type { Container } from '../../manifests/objects.ts';
 
 /**
  * Matches the whole name of a setting that is plainly for the server's own listener, such as `--bind`, `SERVER_ADDRESS`

@@ -1,11 +1,11 @@
 import { dirname, join } from 'node:path';
-import { InvalidManifests } from '../manifests/manifests.ts';
-import { formatProblem } from '../platform/config/problem.ts';
-import { overridesIn } from '../preflight/settings.ts';
+import { InvalidManifests } from '../../manifests/manifests.ts';
+import { formatProblem } from '../../platform/config/problem.ts';
+import { overridesIn } from '../../preflight/settings.ts';
+import { componentAt, writeNew } from '../../sites/render/component.ts';
+import { filesOf, type Image, optionsOf, type Plan, unpinned } from '../../sites/render/entries.ts';
+import { checkOtherManifests } from '../../sites/render/other-manifests.ts';
 import { outdatedFiles } from './earlier.ts';
-import { filesOf, type Image, optionsOf, type Plan, unpinned } from './files.ts';
-import { componentAt, writeNew } from './folder.ts';
-import { checkOtherManifests } from './other-manifests.ts';
 import { gossipAddressOf, planSidecar, type SidecarRequest } from './plan.ts';
 
 const EMPTY_OUTPUT = 'choose an empty folder as --output';

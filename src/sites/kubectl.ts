@@ -1,10 +1,10 @@
 /** The only place where `muster deploy` starts kubectl. */
 import { execFile } from 'node:child_process';
-import { ErrorWithCommand } from '../../admin/invocation.ts';
-import { err, ok, type Result } from '../../base/result.ts';
-import { NOT_SHOWN, withoutSecrets } from '../../base/secrets.ts';
-import { printable } from '../../base/text.ts';
-import { MAX_BYTES } from '../../platform/files/limits.ts';
+import { ErrorWithCommand } from '../admin/invocation.ts';
+import { err, ok, type Result } from '../base/result.ts';
+import { NOT_SHOWN, withoutSecrets } from '../base/secrets.ts';
+import { printable } from '../base/text.ts';
+import { MAX_BYTES } from '../platform/files/limits.ts';
 
 /** This limit only ends a kubectl that hangs, so it is longer than the wait for a rollout. */
 const TIMEOUT_MS = 11 * 60_000;

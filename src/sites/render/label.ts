@@ -1,6 +1,6 @@
 /** Generates the Kustomize component that marks the workload which gets the agent. */
-import { type Labels, SIDECAR_LABEL, type Workload } from '../manifests/objects.ts';
-import type { Operation } from '../manifests/patch.ts';
+import { type Labels, SIDECAR_LABEL, type Workload } from '../../manifests/objects.ts';
+import type { Operation } from '../../manifests/patch.ts';
 import { entry, patch, patchesEntry } from './snippets.ts';
 
 /**

@@ -1,13 +1,13 @@
 /** Generates the files of a cluster's Kustomize folder. */
 
-import { agentIn, type Labels, SIDECAR_LABEL, type Workload } from '../manifests/objects.ts';
-import { formatOperation, type Operation, onAgent } from '../manifests/patch.ts';
-import type { HostPort } from '../platform/net/address.ts';
-import { DRAIN_VARIABLE, neededDrainSeconds } from '../preflight/grace-period.ts';
-import { MEMBER_ANNOTATION } from '../preflight/member.ts';
-import { keepingRequests } from '../preflight/reservation.ts';
+import { agentIn, type Labels, SIDECAR_LABEL, type Workload } from '../../manifests/objects.ts';
+import { formatOperation, type Operation, onAgent } from '../../manifests/patch.ts';
+import type { HostPort } from '../../platform/net/address.ts';
+import { DRAIN_VARIABLE, neededDrainSeconds } from '../../preflight/grace-period.ts';
+import { MEMBER_ANNOTATION } from '../../preflight/member.ts';
+import { keepingRequests } from '../../preflight/reservation.ts';
+import type { Check } from '../server/choice.ts';
 import { labelComponent } from './label.ts';
-import type { Check } from './server.ts';
 import { commented, entry, indented, patch, patchesEntry } from './snippets.ts';
 
 /** The port of the Service in the Kustomize component. */

@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExplainedError, printable } from '../base/text.ts';
-import { MAX_BYTES } from '../platform/files/limits.ts';
-import { readIfExists } from '../platform/files/read.ts';
-import { filesOf, type Plan, PREFER_COMMENT } from './files.ts';
+import { ExplainedError, printable } from '../../base/text.ts';
+import { MAX_BYTES } from '../../platform/files/limits.ts';
+import { readIfExists } from '../../platform/files/read.ts';
+import { filesOf, type Plan, PREFER_COMMENT } from '../../sites/render/entries.ts';
 
 /** Matches the fields with default values in route.yaml, which 0.9.0 did not write. */
 const ROUTE_DEFAULTS = /^ +(?:group|kind|weight): .*\n/gm;

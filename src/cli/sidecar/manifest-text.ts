@@ -3,10 +3,10 @@
  * stays unchanged.
  */
 import { type Document, isScalar, isSeq, visit } from 'yaml';
-import { isRecord } from '../base/json.ts';
-import { short } from '../base/text.ts';
-import { documentsIn, InvalidManifests } from '../manifests/manifests.ts';
-import { contentOf, parseYamlWithProblems } from '../platform/config/yaml.ts';
+import { isRecord } from '../../base/json.ts';
+import { short } from '../../base/text.ts';
+import { documentsIn, InvalidManifests } from '../../manifests/manifests.ts';
+import { contentOf, parseYamlWithProblems } from '../../platform/config/yaml.ts';
 
 /** Matches the `---` that begins a YAML document, including a comment on the same line. */
 const MARKER = /^---(?:[ \t]+#.*|[ \t]*)(?:\r?\n|$)|^---[ \t]+/;
