@@ -18,7 +18,6 @@ const PATIENCE_MS = 180_000;
 
 const isReady = ({ service }: MemberJson): boolean => service?.status === 'READY';
 
-/** @param program is of 0.13.0 or later */
 export async function writeReleasedMaintenance(program: ProgramOptions, target: string): Promise<void> {
   const agents = new Agents();
   const work = await agents.directory();

@@ -10,13 +10,13 @@ import { AgentProcess, allHealthy } from '../../test/helpers/node/agent-process.
 import { buildRelease, programIn } from '../../test/helpers/released/release.ts';
 import { writeReleasedCauses } from './causes.ts';
 import { writeReleasedHistory } from './history.ts';
-import { writeReleasedKustomization } from './kustomization.ts';
 import { writeReleasedMaintenance } from './maintenance.ts';
 import { writeReleasedMesh } from './mesh.ts';
 import { writeReleasedReaders } from './readers.ts';
 import { writeReleasedReplica } from './replica.ts';
 import { writeReleasedSiblingCalls } from './sibling-calls.ts';
 import { writeReleasedSidecar } from './sidecar.ts';
+import { writeReleasedSites } from './sites.ts';
 import { writeReleasedWatch } from './watch.ts';
 
 const [, , commit = ''] = process.argv;
@@ -68,7 +68,7 @@ await writeReleasedReaders(program, join(folder, 'throwaway-readers'));
 await writeReleasedMesh(release, join(folder, 'throwaway-mesh'));
 await writeReleasedSidecar(release, join(folder, 'throwaway-sidecar'));
 await writeReleasedHistory(release, join(folder, 'history'));
-await writeReleasedKustomization(release, join(folder, 'kustomization'));
+await writeReleasedSites(release, join(folder, 'sites'));
 await writeReleasedCauses(program, join(folder, 'causes'));
 await writeReleasedWatch(program, join(folder, 'watch'));
 await writeReleasedMaintenance(program, join(folder, 'maintenance'));

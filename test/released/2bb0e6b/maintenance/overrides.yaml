@@ -1,0 +1,2 @@
+cluster:
+  prefer: role=primary,role=standby

@@ -1,0 +1,3 @@
+# This file is yours. Add your resources, patches and further components here.
+components:
+  - generated

@@ -1,0 +1,2 @@
+users:
+  - { name: dave, token: throwaway-token-of-dave, grants: [{ role: view, period: 8h }] }

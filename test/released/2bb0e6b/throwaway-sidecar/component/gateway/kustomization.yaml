@@ -1,0 +1,11 @@
+# Replaces the load balancer by a Service for the TLSRoute of your gateway (docs/install/networking.md). List it after the component in
+# the folder above.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - target: { kind: Service, labelSelector: muster.internal/inbound }
+    patch: |
+      apiVersion: v1
+      kind: Service
+      metadata: { name: muster-agent }
+      spec: { type: ClusterIP, externalTrafficPolicy: null }
