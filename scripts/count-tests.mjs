@@ -1,12 +1,13 @@
-// node scripts/count-tests.mjs [--without-tag TAG] RESULTS...: adds up what Vitest's JSON reporter wrote in each run
-// and prints it as one plain line, 'N passed, N failed'. A file that could not be loaded counts as one failure. Exits 1
-// unless every run ran tests and all of them passed: a skipped test has not passed, unless it has the tag that the runs
-// have left out.
+// node scripts/count-tests.mjs [--without-tag TAG [--except GLOB]] RESULTS...: adds up what Vitest's JSON reporter
+// wrote in each run and prints it as one plain line, 'N passed, N failed'. A file that could not be loaded counts as
+// one failure. Exits 1 unless every run ran tests and all of them passed: a skipped test has not passed, unless it has
+// the tag that the runs have left out. GLOB matches the file names of the runs that have left nothing out.
 import { readFileSync } from 'node:fs';
+import { basename, matchesGlob } from 'node:path';
 import { parseArgs } from 'node:util';
 
 const { values, positionals: files } = parseArgs({
-  options: { 'without-tag': { type: 'string' } },
+  options: { 'without-tag': { type: 'string' }, except: { type: 'string', default: '' } },
   allowPositionals: true,
 });
 const isLeftOut = ({ status, tags }) => status === 'skipped' && tags.includes(values['without-tag']);
@@ -18,7 +19,8 @@ const runs = files.map((file) => {
     return status === 'failed' && assertionResults.every((result) => result.status !== 'failed');
   });
   const failed = numFailedTests + unloaded.length;
-  const leftOut = testResults.flatMap(({ assertionResults }) => assertionResults).filter(isLeftOut);
+  const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
+  const leftOut = matchesGlob(basename(file), values.except) ? [] : tests.filter(isLeftOut);
   return { file, passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests - leftOut.length, success };
 });
 

@@ -17,5 +17,5 @@ const files = process.argv.slice(2).flatMap((report) =>
 const rows = files
   .toSorted((one, other) => other.seconds - one.seconds)
   .slice(0, SHOWN)
-  .map(({ suite, path, seconds }) => `${suite.padEnd(12)} ${String(seconds).padStart(8)}  ${path}\n`);
-process.stdout.write(`\n${'suite'.padEnd(12)} ${'wall s'.padStart(8)}  slowest test files\n${rows.join('')}`);
+  .map(({ suite, path, seconds }) => `${suite.padEnd(16)} ${String(seconds).padStart(8)}  ${path}\n`);
+process.stdout.write(`\n${'suite'.padEnd(16)} ${'wall s'.padStart(8)}  slowest test files\n${rows.join('')}`);

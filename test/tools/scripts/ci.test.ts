@@ -15,6 +15,8 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { FIXED_FILES, filesOfSteps } from '../../../scripts/gate-files.ts';
+import { findTestFiles } from '../../../scripts/test-files.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 
 const VITEST = resolve('node_modules/vitest/vitest.mjs');
@@ -23,16 +25,27 @@ const TEST_FILES = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((name) => `test/${name}`);
 const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly scripts: Record<string, string> };
 
+const CONFIGURATION = [
+  '.ci/run',
+  '.ci/share',
+  'package.json',
+  'scripts/gate-files.ts',
+  'scripts/plan-gate.ts',
+  'scripts/test-files.ts',
+  'vitest.config.ts',
+];
+
 const tagOf = (file: string): string => /^.*@module-tag.*/.exec(readFileSync(file, 'utf8'))?.[0] ?? '';
 
 /** A folder with the configuration of CI and Vitest, and with these files, which have no more than their tag. */
 function checkoutWith(files: readonly string[]): string {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'muster-ci-')));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const name of ['.ci/run', 'vitest.config.ts', 'package.json']) cpSync(name, join(root, name));
+  for (const name of CONFIGURATION) cpSync(name, join(root, name));
   symlinkSync(resolve('node_modules'), join(root, 'node_modules'));
-  // The only program that `.ci/run` finds, so that it can install nothing.
+  // The only programs that `.ci/run` finds, so that it can install nothing.
   symlinkSync('/usr/bin/dirname', join(root, 'dirname'));
+  symlinkSync(process.execPath, join(root, 'node'));
   for (const name of files) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), existsSync(name) ? tagOf(name) : '');
@@ -74,6 +87,16 @@ test('the gate fails if a file that it names is missing', () => {
   });
 });
 
+test('the gate fails if .ci/share holds no number', () => {
+  const root = checkoutWith(TEST_FILES);
+  writeFileSync(join(root, '.ci/share'), '2l\n');
+  expect(ci(root)).toMatchObject({
+    status: 1,
+    stdout: '',
+    stderr: expect.stringMatching(/^\.ci\/share must hold one whole number.*\n$/),
+  });
+});
+
 test('count-tests: --without-tag excuses only the skipped tests with that tag', () => {
   const root = checkoutWith([
     'test/unit/a.test.ts',
@@ -95,11 +118,12 @@ test('count-tests: --without-tag excuses only the skipped tests with that tag', 
 });
 
 /**
- * Stands in for npm and for the scripts that the steps call. It notes its call, reports one passed test if it is asked
- * for a report, and then runs `hooks/SCRIPT` if a test has written that for npm's script.
+ * Stands in for npm and for the scripts that the steps call. It notes its call, and whether LAB_RELEASE is set. It
+ * reports one passed test if it is asked for a report, and then runs `hooks/SCRIPT` if a test has written that for
+ * npm's script.
  */
 const STAND_IN = `#!/bin/bash
-echo "\${0##*/} $*" >>ignored/calls
+echo "\${0##*/} $* \${LAB_RELEASE+LAB_RELEASE}" >>ignored/calls
 for word; do
   [[ $word != --outputFile.json=* ]] || cp ignored/report.json "\${word#*=}"
 done
@@ -257,6 +281,64 @@ describe('the full run remembers the steps that have passed', () => {
     expect(await ended).toEqual([143, null]);
     repository.during('tools', '');
     expect(repository.run('full')).toMatchObject({ status: 0, remembered: ['network'] });
+  });
+});
+
+describe('the share of the gate', () => {
+  const SUITES = ['network', 'processes', 'kubernetes', 'tools', 'browser', 'long'];
+  const STEPS = SUITES.map((suite) => `share-${suite}`);
+  const SHARES = Array.from({ length: 20 }, (_, share) => filesOfSteps(STEPS, findTestFiles(), share));
+  const filesIn = (text: string): string[] => text.match(/test\/\S+\.test\.ts/g)?.toSorted() ?? [];
+  const filesOf = (share: number): string[] => [...(SHARES[share]?.values() ?? [])].flat().toSorted();
+  const shareWith = (file: string): number => SHARES.findIndex((_, share) => filesOf(share).includes(file));
+
+  function repositoryAt(number: number, files: readonly string[] = TEST_FILES): Repository {
+    const repository = new Repository(files);
+    repository.write('.ci/share', `${number}\n`);
+    return repository;
+  }
+
+  test('"gate share" names its files, and runs only them, as the full run would', () => {
+    const share = SHARES.findIndex((steps) => steps.size === STEPS.length);
+    const { status, stdout, calls, count } = repositoryAt(40 + share).run('gate', 'share');
+    expect({ status, count }).toEqual({ status: 0, count: '6 passed, 0 failed' });
+    expect(stdout).toContain(`.ci/share selects share ${share}\n`);
+    expect(filesIn(stdout)).toEqual(filesOf(share));
+    expect(filesIn(calls)).toEqual(filesOf(share));
+    expect(calls).not.toMatch(/tagsFilter|no-file-parallelism|LAB_RELEASE/);
+    expect(calls).toMatch(/^without-network\.sh npm run test:processes /m);
+    expect(calls).toMatch(/^server\.sh traefik/m);
+  });
+
+  test('the gate runs its share after the fixed files, and a fixed file of the share only there', () => {
+    const file = 'test/tools/docs/examples.test.ts';
+    const { status, calls } = repositoryAt(shareWith(file)).run();
+    expect(status).toBe(0);
+    const runs = calls.split('\n').filter((call) => call.includes('--outputFile'));
+    const firstOfShare = runs.findIndex((call) => call.includes('/share-'));
+    expect(firstOfShare).toBeGreaterThan(0);
+    for (const call of runs.slice(0, firstOfShare)) expect(call).toMatch(/--tagsFilter=!full .* LAB_RELEASE$/);
+    expect(filesIn(runs.slice(firstOfShare).join('\n'))).toEqual(filesOf(shareWith(file)));
+    expect(filesIn(calls).filter((name) => name === file)).toEqual([file]);
+  });
+
+  test('only the suites that have files in the share run and get their tools', () => {
+    const file = 'test/browser/http/looks.test.ts';
+    const repository = repositoryAt(shareWith(file), [...FIXED_FILES, file]);
+    const { status, calls } = repository.run('gate', 'share-browser', 'share-tools');
+    expect(status).toBe(0);
+    expect(calls).toMatch(/^apt-get .* nginx /m);
+    expect(calls).toMatch(/^server\.sh oauth2-proxy/m);
+    expect(calls).not.toMatch(/podman|docker-compose|traefik|test:tools|test:kubernetes/);
+  });
+
+  test('a skipped test with the tag full fails the share, but not the fixed files', () => {
+    const repository = repositoryAt(shareWith('test/tools/deploy/compose.test.ts'));
+    const assertionResults = [{ status: 'skipped', tags: ['full'] }];
+    const testResults = [{ name: 'a', status: 'passed', startTime: 0, endTime: 0, assertionResults }];
+    repository.write('ignored/report.json', reportWith({ numPendingTests: 1, testResults }));
+    expect(repository.run('gate', 'tools')).toMatchObject({ status: 0, count: '1 passed, 0 failed' });
+    expect(repository.run('gate', 'share-tools')).toMatchObject({ status: 1, count: '1 passed, 0 failed, 1 skipped' });
   });
 });
 
