@@ -284,19 +284,22 @@ describe('the full run remembers the steps that have passed', () => {
   });
 });
 
+const filesIn = (text: string): string[] => text.match(/test\/\S+\.test\.ts/g)?.toSorted() ?? [];
+
+/** A repository with this number in `.ci/share`. */
+function repositoryAt(number: number, files: readonly string[] = TEST_FILES): Repository {
+  const repository = new Repository(files);
+  repository.write('.ci/share', `${number}\n`);
+  return repository;
+}
+
 describe('the share of the gate', () => {
   const SUITES = ['network', 'processes', 'kubernetes', 'tools', 'browser', 'long'];
   const STEPS = SUITES.map((suite) => `share-${suite}`);
-  const SHARES = Array.from({ length: 20 }, (_, share) => filesOfSteps(STEPS, findTestFiles(), share));
-  const filesIn = (text: string): string[] => text.match(/test\/\S+\.test\.ts/g)?.toSorted() ?? [];
+  const FILES = findTestFiles();
+  const SHARES = Array.from({ length: 20 }, (_, share) => filesOfSteps(STEPS, FILES, share));
   const filesOf = (share: number): string[] => [...(SHARES[share]?.values() ?? [])].flat().toSorted();
   const shareWith = (file: string): number => SHARES.findIndex((_, share) => filesOf(share).includes(file));
-
-  function repositoryAt(number: number, files: readonly string[] = TEST_FILES): Repository {
-    const repository = new Repository(files);
-    repository.write('.ci/share', `${number}\n`);
-    return repository;
-  }
 
   test('"gate share" names its files, and runs only them, as the full run would', () => {
     const share = SHARES.findIndex((steps) => steps.size === STEPS.length);
