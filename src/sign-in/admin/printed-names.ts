@@ -19,7 +19,7 @@ function hashIn(text: string): string | undefined {
 
 /** Whether a session belongs to the user whom an administrator has typed or pasted. */
 export function isSessionOf(session: ListedSession, typed: string): boolean {
-  const { id, account = '', aliases = [], impersonation } = session;
+  const { id, account, aliases = [], impersonation } = session;
   const hash = hashIn(typed);
   if (hash !== undefined && [id, account].some((each) => hashIn(each) === hash)) return true;
   const shortKeys = aliases.filter(isPublicKey).map(shortKey);

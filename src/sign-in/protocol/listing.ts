@@ -11,8 +11,8 @@ const LISTED_SESSION = z.object({
    * are none.
    */
   aliases: z.array(z.string()).readonly().optional(),
-  /** The name of the service account. Sign-in servers of 0.13.0 leave it out. */
-  account: z.string().optional(),
+  /** The name of the service account. */
+  account: z.string(),
   /** The grants in force. */
   grants: z.array(
     z.object({

@@ -7,19 +7,13 @@ import { MEMBERLIST } from '../../helpers/node/agent-process.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
 
 const PATIENTLY = { timeout: 2 * START_MS, interval: 1_000 };
-/** Agents of 0.13.0 lack this series. */
-const AS_RELEASED = {
-  metric_relabel_configs: [
-    { action: 'drop', source_labels: ['__name__'], regex: 'muster_cluster_service_gateway_error' },
-  ],
-};
 
 interface Alert {
   readonly labels: Readonly<Record<string, string>>;
   readonly state: string;
 }
 
-test('Prometheus: without a reader, a 502 is on each page, and critical from one cluster, which takes two with 0.13.0', async (context) => {
+test('Prometheus: without a reader, a 502 is on each page, and critical from one cluster', async (context) => {
   const agents = agentsOf(context);
   const ingress = await startIngress(await agents.directory());
   const eu = await agents.start('eu', ...PATIENT, ...ingress.flags);
@@ -34,8 +28,6 @@ test('Prometheus: without a reader, a 502 is on each page, and critical from one
       scrape_configs: [
         { job_name: 'one cluster', static_configs: [{ targets: [us.http] }] },
         { job_name: 'own cluster', static_configs: [{ targets: [eu.http] }] },
-        { job_name: 'one old cluster', static_configs: [{ targets: [us.http] }], ...AS_RELEASED },
-        { job_name: 'two old clusters', static_configs: [{ targets: [us.http, ap.http] }], ...AS_RELEASED },
       ],
     }),
   );
@@ -49,14 +41,7 @@ test('Prometheus: without a reader, a 502 is on each page, and critical from one
   await expect.poll(() => ingress.origin.tests, PATIENTLY).toBeGreaterThanOrEqual(6);
 
   ingress.fail('badGateway');
-  await expect
-    .poll(alerts, PATIENTLY)
-    .toEqual([
-      'one cluster: eu critical firing',
-      'one old cluster: eu warning firing',
-      'own cluster: eu critical firing',
-      'two old clusters: eu critical firing',
-    ]);
+  await expect.poll(alerts, PATIENTLY).toEqual(['one cluster: eu critical firing', 'own cluster: eu critical firing']);
   for (const agent of [eu, us, ap])
     expect(await (await agent.get(MEMBERLIST, { accept: 'text/html' })).text()).toContain('its URL returned 502');
 
