@@ -26,8 +26,7 @@ const ENTRY = z.object({ id: z.string(), lastKnown: z.boolean().optional(), resp
 
 const [node, lostNode] = [new Node('us'), new Node('lost')];
 const admin = Terminal.open('lost-site').with({ KUBECONFIG: node.kubeconfig });
-const serverAt = ({ kubeconfig }: Node, id: string) =>
-  new WebServer(admin.with({ KUBECONFIG: kubeconfig }), { id, namespace: id, workload: 'deployment/web' });
+const serverAt = (at: Node, id: string) => new WebServer(admin, at, { id, namespace: id, workload: 'deployment/web' });
 const [standby, primary, moved] = [serverAt(node, 'standby'), serverAt(node, 'primary'), serverAt(lostNode, 'primary')];
 
 /** What the server's container reads in each pod of a server. */
@@ -65,16 +64,10 @@ async function untilLogged(server: WebServer, code: string): Promise<void> {
 }
 
 async function install(server: WebServer, id: string, host: string): Promise<void> {
-  await server.follow('The files', 'mkdir');
-  server.writeFiles();
-  await admin.run(`
-    kubectl create namespace ${id}
-    helm template web ${import.meta.dirname}/../lab/web-chart \
-      --set-json 'deploymentLabels={"muster.internal/sidecar":"true"}' > apps/web/${id}/server.yaml
-    sed -i 's/env: prod/role: ${id}/; s/serviceUrl: https/serviceUrl: http/' apps/web/${id}/overrides.yaml
-    muster invite ${id} --host ${host} --output acme/${id}.yaml`);
-  await server.follow('Add the agent', 'create secret');
-  await server.apply();
+  await server.writeFiles();
+  server.change({ host, namespace: id, cluster: { serviceUrl: `http://${host}`, labels: { role: id } } });
+  await admin.run(`kubectl create namespace ${id}`);
+  await server.deploy();
 }
 
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import * as z from 'zod';
@@ -10,11 +10,11 @@ import { procedure } from '../../helpers/general/procedure.ts';
 import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { lastRelease, lastVersion } from '../../helpers/released/release.ts';
 import { Ingress } from '../lab/ingress.ts';
-import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
+import { LAPTOP_ADDRESS, Node, releaseFolder } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { HELM_PAGE, WebServer } from '../lab/web-server.ts';
+import { HELM_PAGE, UPGRADE_PAGE, WebServer } from '../lab/web-server.ts';
 
-// Sidecars that find each other through CoreDNS. The cluster begins with the last release.
+// Sidecars that find each other through CoreDNS. The site begins with the command and the image of the last release.
 const step = procedure();
 
 const RESTORE_PAGE = 'operate/backup.md';
@@ -25,16 +25,15 @@ const LOAD_BALANCER = '10.77.0.171';
 const INGRESS = '10.77.0.172';
 const PUBLIC_NAME = 'market.ap.example.com';
 const SERVICE_URL = `https://${PUBLIC_NAME}`;
-const KUSTOMIZATION = `apps/web/${ID}/kustomization.yaml`;
-const OVERRIDES = `apps/web/${ID}/overrides.yaml`;
+const IMAGE = 'registry.example.com/muster';
 /** Longer than a question about the service, and than the 30 s after which a replica publishes fields that differ. */
 const WATCH_MS = 35_000;
 const POLLING = { timeout: DEADLINE_MS, interval: 100 };
 
 const node = new Node('us');
 const admin = Terminal.open('siblings').with({ KUBECONFIG: node.kubeconfig });
-const web = new WebServer(admin, { id: ID, namespace: 'market', workload: 'deployment/web' });
-const copy = new WebServer(admin, { id: 'copy', namespace: 'drill', workload: 'deployment/web' });
+const serverIn = (namespace: string) => new WebServer(admin, node, { id: ID, namespace, workload: 'deployment/web' });
+const [web, copy] = [serverIn('market'), serverIn('drill')];
 const ingress = new Ingress(admin, node);
 /** The agent of another cluster. */
 let peer: AgentProcess;
@@ -73,10 +72,10 @@ async function setServers(state: 'working' | 'failing', pods: readonly string[])
 
 const countReloads = async () => (await logs()).split('"RELOADED"').length;
 
-/** Applies the folder, and waits until both agents have reloaded the overrides. */
+/** Deploys the site, and waits until both agents have reloaded the overrides. */
 async function reload(): Promise<void> {
   const before = await countReloads();
-  await web.apply();
+  await web.deploy();
   await expect.poll(countReloads, { ...POLLING, interval: 2_000 }).toBe(before + 2);
 }
 
@@ -97,29 +96,37 @@ async function expectWithdrawalWithoutQuestion(fail: () => Promise<void> | void)
   expect([...readyVersions]).toHaveLength(1);
 }
 
-/** Follows the guide, except that the lab's image has the commit as its tag. */
-async function rollBack(): Promise<void> {
-  web.edit('Roll a sidecar back');
-  await admin.run(`sed -i 's/newTag: .*/newTag: "${RELEASE}"/' ${KUSTOMIZATION}`);
-  await web.follow('Roll a sidecar back');
+/** Upgrades the site or rolls it back, with the installed command. */
+async function rollTo(version: string): Promise<void> {
+  web.change({ image: `${IMAGE}:${version}` });
+  await web.followAgreeing('Upgrade the sites', '', UPGRADE_PAGE);
   await web.settledAt(2);
   await web.responds(/^HTTP\S+ 200 [^]*"peer"/);
-  await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(lastVersion());
+  const images = await web.kubectl('get pods --selector app=web --output jsonpath={..spec.initContainers[*].image}');
+  expect(images).toBe(`${IMAGE}:${version} ${IMAGE}:${version}`);
+  await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(version);
+}
+
+/** Renders the site for another namespace and URL while it runs the commands of a restore. */
+async function restoreIn(namespace: string, commands: string): Promise<void> {
+  web.change({ namespace, cluster: { serviceUrl: `https://${namespace}.ap.example.com` } });
+  await web.render();
+  await admin.run(commands);
+  web.change({ namespace: 'market', cluster: { serviceUrl: SERVICE_URL } });
+  await web.render();
 }
 
 beforeAll(async () => {
   node.addAddress(HOST, LOAD_BALANCER);
-  await Promise.all([node.importRelease(RELEASE), web.prepare(), ingress.start(PUBLIC_NAME, INGRESS)]);
-  await admin.run(`
-    muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port 7971 --output peer.yaml
-    muster invite ${ID} --host ${HOST} --output acme/${ID}.yaml
-    git -C ${resolve('.')} archive ${RELEASE}:deploy/sidecar | tar -x -C apps/web/muster`);
+  admin.installPackage(releaseFolder(RELEASE));
+  const labelled = `--set-json 'deploymentLabels={"muster.internal/sidecar":"true"}'`;
+  await Promise.all([node.importRelease(RELEASE), web.prepare(labelled), ingress.start(PUBLIC_NAME, INGRESS)]);
+  await node.tagImage(`${IMAGE}:${RELEASE}`, `${IMAGE}:${lastVersion()}`);
+  await admin.run(`muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port 7971 --output peer.yaml`);
   const flags = ['--config', join(admin.folder, 'peer.yaml'), '--gossip-bind', `${LAPTOP_ADDRESS}:7971`];
   peer = await new AgentProcess('peer', flags).ready(DEADLINE_MS);
-  await admin.run(`sed -i 's|/muster:.*|/muster:${RELEASE}|' apps/web/muster/kustomization.yaml`);
-  await web.follow('Add the agent', 'create secret');
-  web.writeFiles();
-  await web.apply();
+  web.change({ host: HOST, image: `${IMAGE}:${lastVersion()}` });
+  await web.deploy();
   node.assignLoadBalancer('market', 'muster-agent', LOAD_BALANCER);
 });
 beforeEach(({ onTestFailed }) => {
@@ -133,22 +140,19 @@ afterAll(async () => {
   await admin.run('kubectl delete namespace market rehearsal drill second --ignore-not-found --wait=false');
 });
 
-step('upgrade: the component of the last release is replaced without a gap or a failed request', async () => {
+step('upgrade: a site that the last release has deployed is upgraded without a gap or a failed request', async () => {
   await peerLists(SERVICE_URL);
   expect((await member())?.state.musterVersion).toContain(lastVersion());
   await expectOwnListed();
-  await expectNoGap(async () => {
-    await web.follow('Upgrade a sidecar');
-    await web.settledAt(2);
-    await web.checkAgent();
-    await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(currentVersion);
-  });
+  expect(await admin.run('muster --version')).toContain(lastVersion());
+  admin.installPackage('.');
+  await expectNoGap(async () => rollTo(currentVersion));
   await web.expectUnharmed();
 });
 
 step('rollout: settled pods with a tolerance of 2 s are replaced without a gap, and no new pod is a copy', async () => {
   await expectNoGap(async () => {
-    web.edit('Fail over faster');
+    web.edit('Fail over faster', 'operate/tuning.md');
     await reload();
     await web.siblingsSettledAt(2);
     // With this variable, the new pods trust the certificate of the ingress.
@@ -164,7 +168,7 @@ step('rollout: settled pods with a tolerance of 2 s are replaced without a gap, 
 });
 
 step('failover: when the last server fails, the cluster leaves without a question, and it returns', async () => {
-  await admin.run(`sed -i 's/Tolerance: 2s/Tolerance: 0s/' ${OVERRIDES}`);
+  web.change({ cluster: { serviceTolerance: '0s' } });
   await reload();
   const pods = await web.pods();
   await setServers('failing', pods.slice(1));
@@ -178,24 +182,23 @@ step(
   'pipeline: its check fails on a wrong port that was only just applied, and passes after the correction',
   async () => {
     const check = web.documented('Check the agent', '', HELM_PAGE);
-    const pipeline = `${web.documented('Add the agent', '--kustomize')}\n${check}`;
-    await admin.run(`sed -i s/:8080/:8081/ ${OVERRIDES}`);
+    const pipeline = `muster render\n${web.pipeline}\n${check}`;
+    web.change({ cluster: { serviceCheckUrl: 'http://127.0.0.1:8081/healthz' } });
     await expect(admin.run(pipeline.replace('--timeout 1m', '--timeout 10s'))).rejects.toThrow(
       /the server beside this agent (?:is not usable|has no health check)/,
     );
     await peerLists();
-    await admin.run(`sed -i s/:8081/:8080/ ${OVERRIDES}\n${pipeline}`);
+    web.change({ cluster: { serviceCheckUrl: undefined } });
+    await admin.run(pipeline);
     await peerLists(SERVICE_URL);
   },
 );
 
 step('drill: a restore without the Secrets starts the server, and the mesh sees nothing of it', async () => {
-  const rehearsal = new WebServer(admin, { id: 'rehearsal', namespace: 'rehearsal', workload: 'deployment/web' });
+  const rehearsal = serverIn('rehearsal');
   const before = await member();
-  await admin.run(`
-    cp -R apps/web/${ID} apps/web/rehearsal
-    sed -i s/market/rehearsal/ apps/web/rehearsal/*
-    ${rehearsal.documented('Restore a lost cluster', '', RESTORE_PAGE).replace(/.*muster-backup.*/, '')}`);
+  const restore = rehearsal.documented('Restore a lost cluster', '', RESTORE_PAGE);
+  await restoreIn('rehearsal', restore.replace(/.*muster-backup.*/, ''));
   await rehearsal.settledAt(2);
   await rehearsal.responds(/^HTTP\S+ 503 [^]*muster\.yaml/);
   await rehearsal.scale(0);
@@ -205,10 +208,7 @@ step('drill: a restore without the Secrets starts the server, and the mesh sees 
 step('copy: a restore in a second namespace publishes nothing, says why, and serves its readers', async () => {
   const before = await member();
   await web.follow('Back up', '', RESTORE_PAGE);
-  await admin.run(`
-    cp -R apps/web/${ID} apps/web/copy
-    sed -i s/market/drill/ apps/web/copy/*`);
-  await copy.follow('Restore a lost cluster', '', RESTORE_PAGE);
+  await restoreIn('drill', copy.documented('Restore a lost cluster', '', RESTORE_PAGE));
   await copy.settledAt(2);
   for (const pod of await copy.pods()) {
     await admin.until(`kubectl logs ${pod} --namespace drill --container muster`, /"REPLICA_IS_COPY"/);
@@ -242,14 +242,11 @@ step('failover: a scale-down has no gap, and the only pod then withdraws without
   await peerLists(SERVICE_URL);
 });
 
-step('rollback: the last release takes over without a gap, and hands back once newTag is removed', async () => {
+step('rollback: the last release takes over without a gap, and hands back', async () => {
   await expectNoGap(async () => {
     await expectOwnListed();
-    await rollBack();
+    await rollTo(lastVersion());
     await expectOwnListed();
-    await admin.run(`sed -i /newTag/d ${KUSTOMIZATION}`);
-    await web.apply();
-    await web.settledAt(2);
-    await expect.poll(async () => (await member())?.state.musterVersion, POLLING).toContain(currentVersion);
+    await rollTo(currentVersion);
   });
 });

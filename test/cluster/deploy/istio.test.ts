@@ -4,6 +4,7 @@ import { parseAllDocuments, stringify } from 'yaml';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { FOLDER, ProxyRelease } from '../lab/proxy-release.ts';
 import { DEADLINE_MS } from '../lab/terminal.ts';
+import { REFERENCE } from '../lab/web-server.ts';
 
 // The steps follow "Istio and Linkerd" in docs/install/sidecar-options.md, with pods that imitate Istio's.
 const step = procedure();
@@ -32,7 +33,9 @@ const { admin, web } = release;
  * ordinary container. Ours only reads the memberlist once, as a server might at its start.
  */
 async function createInIstio(name: string): Promise<void> {
-  const rendered = await admin.run(`helm template web ./web-chart -f values.yaml | apps/web/muster/helm/run ${FOLDER}`);
+  const rendered = await admin.run(
+    `helm template web ./web-chart -f values.yaml | ${FOLDER}/generated/muster/helm/run ${FOLDER}`,
+  );
   const workload = parseAllDocuments(rendered).find((each) => each.get('kind') === 'Deployment');
   const { template } = (workload?.toJS() as Workload | undefined)?.spec ?? expect.unreachable();
   for (const probe of template.spec.initContainers.flatMap((each) => [each.startupProbe, each.livenessProbe])) {
@@ -71,8 +74,7 @@ step('Istio, imitated: with the probes, the server does not start although the a
 });
 
 step('service-mesh: the server starts, and its first read has the whole memberlist', async () => {
-  web.edit('Istio and Linkerd');
-  await admin.run(`sed -i 's|^components:$|&\\n  - label|' ${FOLDER}/kustomization.yaml`);
+  web.edit('Istio and Linkerd', REFERENCE);
   expect(await startInIstio('hooked')).toMatch(/"id": ?"peer"/);
 });
 

@@ -5,7 +5,8 @@ import { procedure } from '../../helpers/general/procedure.ts';
 import { LAPTOP_ADDRESS } from '../lab/node.ts';
 import { FOLDER, ProxyRelease } from '../lab/proxy-release.ts';
 
-// The steps use a folder of `muster sidecar --helm`, beside the real oauth2-proxy. test/kubernetes also runs Helm 3.
+// The steps follow "Plain Helm" in docs/install/helm-flux-argo.md, beside the real oauth2-proxy. test/kubernetes also
+// runs Helm 3.
 const step = procedure();
 
 const LOAD_BALANCER = '10.77.0.181';
@@ -73,7 +74,7 @@ step('post-renderer: forgetting it keeps the server, the state and the load bala
   await admin.until('kubectl get pods -n login --selector app=web --no-headers', /^(?:\S+ +1\/1 +Running .*\n){2}$/);
   await release.peerShows('DEAD', ({ peerState }) => peerState === 'DEAD');
   expect(await admin.run(storedState)).toContain(LAPTOP_ADDRESS);
-  expect(await web.follow('Add the agent', 'get service')).toContain(LOAD_BALANCER);
+  expect(await web.kubectl('get service muster-agent')).toContain(LOAD_BALANCER);
   await web.expectUnharmed();
 });
 

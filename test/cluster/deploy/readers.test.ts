@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { procedure } from '../../helpers/general/procedure.ts';
@@ -7,9 +7,9 @@ import { AgentProcess } from '../../helpers/node/agent-process.ts';
 import { Ingress } from '../lab/ingress.ts';
 import { LAB, Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { REFERENCE, WebServer } from '../lab/web-server.ts';
+import { HELM_PAGE, REFERENCE, WebServer } from '../lab/web-server.ts';
 
-// Readers and the proxy of docs/use/failover-proxy.md, beside a folder of one's own. The standby's agent is a process.
+// Readers and the proxy of docs/use/failover-proxy.md, when things go wrong. The standby's agent is a process.
 const step = procedure();
 
 const FAILOVER_PAGE = 'use/failover-proxy.md';
@@ -23,7 +23,7 @@ const WGET = 'kubectl exec reader --namespace portal -- timeout 20 wget -qO-';
 
 const node = new Node('us');
 const admin = Terminal.open('readers').with({ KUBECONFIG: node.kubeconfig });
-const web = new WebServer(admin, { id: 'prod-ap', namespace: 'portal', workload: 'deployment/web' });
+const web = new WebServer(admin, node, { id: 'prod-ap', namespace: 'portal', workload: 'deployment/web' });
 const [primaryIngress, standbyIngress] = [new Ingress(admin, node), new Ingress(admin, node)];
 let standby: AgentProcess | undefined;
 
@@ -33,13 +33,11 @@ beforeAll(async () => {
   await primaryIngress.start('portal.ap.example.com', PRIMARY_ADDRESS);
   await standbyIngress.start('portal.eu.example.com', STANDBY_ADDRESS);
   await Promise.all([web.prepare(), promisify(execFile)('test/cluster/lab/import-haproxy.sh', [node.name])]);
-  await admin.run(`
-    ln -s ${resolve('examples')} examples
-    muster invite prod-eu --host ${STANDBY_ADDRESS} --output prod-eu.yaml
-    muster invite prod-ap --host muster.portal.example.com --output acme/prod-ap.yaml`);
+  web.change({ host: 'muster.portal.example.com' });
+  await admin.run(`muster invite prod-eu --host ${STANDBY_ADDRESS} --output prod-eu.yaml`);
   const flags = ['--config', join(admin.folder, 'prod-eu.yaml'), '--gossip-bind', `${STANDBY_ADDRESS}:7946`];
   const env = {
-    MUSTER_LABELS: 'env=prod,role=second',
+    MUSTER_LABELS: 'env=prod,role=standby',
     MUSTER_SERVICE_URL: STANDBY_URL,
     MUSTER_SERVICE_CHECK_URL: STANDBY_URL,
   };
@@ -75,12 +73,12 @@ async function proxyLeadsTo(status: number): Promise<void> {
 }
 
 step('readers: without a token the server rolls out, and doctor names the closed port', async () => {
-  await web.follow('Add the agent', 'create secret');
-  web.writeFiles();
-  web.edit(READ);
-  web.edit(READ, READ_PAGE);
-  web.edit('Order the sites');
-  expect(await web.follow('Add the agent', 'preflight')).toMatch(/^warning +readers .*muster-readers does not exist/m);
+  // As with Flux, if somebody turns on `readers` and does not repeat `--secrets-only`.
+  web.change({ readers: false });
+  await web.followAgreeing('Flux', '--secrets-only', HELM_PAGE);
+  web.change({ readers: true });
+  await web.render();
+  expect(await web.preflight()).toMatch(/^warning +readers .*muster-readers does not exist/m);
   await web.apply();
   node.assignLoadBalancer('portal', 'muster-agent', LOAD_BALANCER);
   expect(await web.kubectl('exec deployment/web -c muster -- muster doctor || true')).toMatch(/readers.*no token/);
@@ -88,7 +86,8 @@ step('readers: without a token the server rolls out, and doctor names the closed
 });
 
 step('readers: a second pod reads the list with the token', async () => {
-  await web.follow(READ, 'create secret');
+  await web.deploy();
+  web.edit(READ, READ_PAGE);
   await admin.run("sed -i 's|image: busybox.*|image: registry.example.com/busybox:1|' reader.yaml");
   await web.follow(READ, 'reader.yaml', READ_PAGE);
   await readerShows(/prod-ap.*prod-eu/);
@@ -109,14 +108,14 @@ step("failover: the site's Ingress leads to the server", async () => {
 });
 
 step('failover: the Deployment meets the standard restricted, and serves requests from the primary', async () => {
-  await web.follow('Run the proxy', 'cp -R');
-  web.edit('Run the proxy');
-  await admin.run(String.raw`
+  web.edit('Run the proxy', FAILOVER_PAGE);
+  await web.render();
+  web.edit('Use a private CA', FAILOVER_PAGE);
+  await admin.run(`
     kubectl label namespace portal pod-security.kubernetes.io/enforce=restricted
-    cp ${join(LAB, 'nodes', node.name, 'ca.crt')} apps/failover/proxy
-    sed -i 's/files: \[/&ca.crt, /' apps/failover/proxy/kustomization.yaml
-    sed -i -E 's|^( *- )DOMAIN.*|&\n\1CA_FILE=/etc/failover/ca.crt|' apps/failover/kustomization.yaml`);
-  await web.follow('Run the proxy', 'apply');
+    cp ${join(LAB, 'nodes', node.name, 'ca.crt')} sites/prod-ap/extras`);
+  await web.followAgreeing('Run the proxy', 'muster deploy', FAILOVER_PAGE);
+  await web.kubectl('rollout status deployment/muster-failover');
   await admin.until(web.documented('Run the proxy', 'logs', FAILOVER_PAGE), /server portal\.ap.*\n.*server portal\.eu/);
   await web.follow('Publish the address', '', FAILOVER_PAGE);
   expect(await secretTypeOf('muster-failover')).toBe('kubernetes.io/tls');
@@ -166,7 +165,7 @@ step('failover: without any local agent, new pods of the proxy serve from the fi
 });
 
 step('failover: the removal leaves no object and no token of the proxy', async () => {
-  await web.follow('Remove the proxy');
+  await web.follow('Remove the proxy', '', FAILOVER_PAGE);
   const objects = 'kubectl get all,configmaps,ingresses,secrets --namespace portal --output name';
   expect(await admin.until(objects, /^(?![^]*(?:failover|portal-tls))[^]*muster-readers/)).toContain('site-tls');
   expect(await web.kubectl('get secret muster-readers --output jsonpath={.data.failover}')).toBe('');

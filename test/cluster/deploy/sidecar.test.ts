@@ -9,25 +9,25 @@ import { eventually } from '../../helpers/general/eventually.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { lastRelease } from '../../helpers/released/release.ts';
-import { codeBlock, OWN_FOLDER } from '../lab/manual.ts';
 import { LAPTOP_ADDRESS, Node } from '../lab/node.ts';
 import { scrapeSidecars } from '../lab/prometheus.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
-import { OPERATE_PAGE, SIDECAR_PAGE as PAGE, REFERENCE, WebServer } from '../lab/web-server.ts';
+import { OPERATE_PAGE, REFERENCE, UPGRADE_PAGE, WebServer } from '../lab/web-server.ts';
 
-// The steps follow docs/install/own-folders.md. Those before the tag `full` are in the gate of CI, so keep them short.
+// The steps follow docs/install/sidecar.md. Those before the tag `full` are in the gate of CI, so keep them short.
 const step = procedure();
 
 const LOAD_BALANCER = '10.77.0.121';
 /** Long enough for the peer to declare a silent member dead. */
 const DETECTION_MS = 12_000;
-const OVERRIDES = 'apps/web/prod-ap/overrides.yaml';
+const OVERRIDES = 'sites/prod-ap/generated/overrides.yaml';
+const SETTINGS = 'Change labels and other settings';
 const WORKS = /^HTTP\S+ 200 [^]*"peer"/;
 const SERVICE_URL = 'https://shop.ap.example.com';
 
 const node = new Node('us');
 const admin = Terminal.open('sidecar').with({ KUBECONFIG: node.kubeconfig });
-const web = new WebServer(admin);
+const web = new WebServer(admin, node);
 /** The agent of another cluster. */
 let peer: AgentProcess;
 
@@ -39,9 +39,8 @@ async function startPeer(): Promise<void> {
 beforeAll(async () => {
   node.addAddress('muster.ap.example.com', LOAD_BALANCER);
   node.addAddress('api.prod-ap.example.com', '10.77.0.122');
-  await web.install('web-chart', '');
+  await web.prepare();
   await admin.run(`
-    helm template web ./web-chart > server.yaml
     kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted
     ln -s ${resolve('examples')} examples
     muster invite peer --host ${LAPTOP_ADDRESS} > peer.yaml`);
@@ -81,27 +80,20 @@ async function valuesOf(field: 'service' | 'label'): Promise<readonly unknown[]>
 let labelsAtStart: readonly unknown[];
 
 step('sidecar: the container beside the agent reads the memberlist on localhost', async () => {
-  await web.follow('Add the agent', 'muster invite');
-  await web.follow('Add the agent', 'create secret');
-  await web.follow('Add the agent', 'muster sidecar');
-  await web.follow('Add the agent', 'preflight');
-  await web.apply();
+  expect(await web.deploy()).toContain('The agent of prod-ap works, and lists your server.');
   node.assignLoadBalancer('shop', 'muster-agent', LOAD_BALANCER);
-  expect(await web.follow('Add the agent', 'get service')).toContain(LOAD_BALANCER);
-  await web.checkAgent();
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY' && service.url === SERVICE_URL);
   await peerShows('the label', ({ state }) => state.labels['env'] === 'prod');
   expect((await valuesOf('service')).filter((status) => status !== 'READY')).toEqual([]);
-  await peerShows('its endpoint', ({ state }) => state.apiEndpoint === 'https://api.prod-ap.example.com:6443');
   await peerShows('its API server is READY', ({ apiServer }) => apiServer.status === 'READY');
   expect(await web.members()).toMatchObject([
     { id: 'peer', peerState: 'HEALTHY' },
     { id: 'prod-ap', peerState: 'HEALTHY', isLocal: true, state: { labels: { env: 'prod' } } },
   ]);
-  const usable: unknown = JSON.parse(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', 'muster services')));
-  expect(usable).toEqual([{ id: 'prod-ap', url: SERVICE_URL, labels: { env: 'prod' } }]);
-  expect(await admin.run(codeBlock(PAGE, 'Read the memberlist', 'sh', 'muster members'))).toMatch(/^peer /m);
-  expect(await admin.run(codeBlock(PAGE, 'Check the agent', 'sh', 'doctor'))).toMatch(/^ok +peer /m);
+  const usable: unknown = JSON.parse(await web.follow('Read the memberlist', 'muster services'));
+  expect(usable).toEqual([{ id: 'prod-ap', url: SERVICE_URL, labels: { env: 'prod', role: 'primary' } }]);
+  expect(await web.follow('Read the memberlist', 'muster members')).toMatch(/^peer /m);
+  expect(await web.follow('Check the agent', 'doctor')).toMatch(/^ok +peer /m);
   await web.expectUnharmed();
 });
 
@@ -113,9 +105,9 @@ step('sidecar: the consumer prints the usable services', async () => {
 
 step('overrides: a label changes, and nothing restarts', async () => {
   const before = await web.pods();
-  await admin.run(`sed -i 's/env: prod/env: canary/' ${OVERRIDES}`);
-  await web.follow('Add the agent', 'preflight');
-  await web.apply();
+  web.change({ cluster: { labels: { env: 'canary' } } });
+  // The command ends with the DNS record, whose address the cloud has assigned by now.
+  expect(await web.followAgreeing(SETTINGS, 'muster deploy', OPERATE_PAGE)).toContain(LOAD_BALANCER);
   await peerShows('the new label', ({ state }) => state.labels['env'] === 'canary');
   expect(await web.pods()).toEqual(before);
   await web.expectUnharmed();
@@ -132,7 +124,7 @@ step('supervision: without its Secret the server rolls out, and the memberlist g
 step('state: with the Secret back, the new pods recover, and list a cluster that has died meanwhile', async () => {
   peer.kill('SIGKILL');
   await peer.exited;
-  await web.follow('Add the agent', 'create secret');
+  await web.followAgreeing('The Secret was deleted', '', 'operate/troubleshooting.md');
   await web.responds(WORKS);
   await web.expectUnharmed();
 });
@@ -159,14 +151,15 @@ step('state: an alert fires while it cannot be stored, and it is stored afterwar
   await web.kubectl('delete rolebinding/muster-agent-state secret/muster-agent-state');
   await web.restart();
   await untilResults('ALERTS{alertname="MusterStateNotStored",alertstate="firing"} and on (instance) up == 1', 2);
-  await web.apply();
+  await web.deploy();
   await peerIsStored();
   await web.expectUnharmed();
 });
 
 step('overrides: new pods run with a typo, and keep the published labels and service', async () => {
+  // `muster render` would refuse the typo in sites.yaml.
   await admin.run(`sed -i s/labels:/lables:/ ${OVERRIDES}`);
-  await expect(web.follow('Add the agent', 'preflight')).rejects.toThrow(/lables/);
+  await expect(web.preflight()).rejects.toThrow(/lables/);
   await web.apply();
   await web.restart();
   await web.responds(WORKS);
@@ -174,8 +167,7 @@ step('overrides: new pods run with a typo, and keep the published labels and ser
   await admin.until(readiness, /lables/);
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
   expect(await member()).toMatchObject({ state: { labels: { env: 'canary' } }, service: { url: SERVICE_URL } });
-  await admin.run(`sed -i s/lables:/labels:/ ${OVERRIDES}`);
-  await web.apply();
+  await web.deploy();
   await admin.until(readiness, /^(?![^]*lables)/);
   await web.expectUnharmed();
 });
@@ -184,9 +176,8 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
   const heading = 'Take a cluster out for maintenance';
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
   const [pods, statuses] = [await web.pods(), await valuesOf('service')];
-  const [line] = /^.*serviceMaintenance.*$/m.exec(codeBlock(OWN_FOLDER, heading, 'yaml')) ?? [];
-  await admin.run(`printf '\\n%s\\n' '${line}' >> ${OVERRIDES}`);
-  await web.follow(heading, 'apply');
+  web.edit(heading, OPERATE_PAGE);
+  await web.deploy();
   await peerShows('the reason', ({ serviceMaintenance }) => serviceMaintenance === 'database upgrade');
   await admin.until(web.documented(heading, 'describe', OPERATE_PAGE), /in maintenance: database upgrade/);
   expect(await web.pods()).toEqual(pods);
@@ -195,16 +186,16 @@ step('maintenance: it begins without a restart, outlasts the pods, and ends', as
   await web.responds(WORKS);
   expect((await member())?.service).toMatchObject({ url: SERVICE_URL, status: 'UNKNOWN' });
 
-  await admin.run(`sed -i /serviceMaintenance/d ${OVERRIDES}`);
-  await web.apply();
+  await admin.run('sed -i /serviceMaintenance/d sites.yaml');
+  await web.deploy();
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
   expect(await valuesOf('service')).toEqual([...statuses, 'UNKNOWN', 'READY']);
   await web.expectUnharmed();
 });
 
 step('sidecar: the commands of an upgrade roll out a variable of the kustomization', async () => {
-  web.edit('Change labels and other settings', OPERATE_PAGE);
-  await web.follow('Upgrade a sidecar');
+  web.edit(SETTINGS, OPERATE_PAGE);
+  await web.followAgreeing('Upgrade the sites', '', UPGRADE_PAGE);
   await web.settledAt(2);
   expect(await web.kubectl('exec deployment/web --container muster -- sh -c set')).toMatch(/DEAD_RETENTION='?90d/);
   await peerShows('its service is READY', ({ service }) => service?.status === 'READY');
@@ -242,15 +233,16 @@ step('replicas: the changed label has changed once', async () => {
   expect(await valuesOf('label')).toEqual([...labelsAtStart, 'staging']);
 });
 
-step('replicas: all reload a renewed certificate without a restart', async () => {
+step('replicas: all reload a renewed certificate and an API endpoint without a restart', async () => {
   const before = { pods: await web.pods(), gone: shownAsGone().length };
-  await admin.run(
-    web.documented('Change labels and other settings', 'invite', OPERATE_PAGE).replace(' --keep-keys', ''),
-  );
+  const endpoint = 'https://api.prod-ap.example.com:6443';
+  const replace = web.documented(SETTINGS, 'invite', OPERATE_PAGE);
+  await admin.run(replace.replace('--keep-keys', `--api-endpoint ${endpoint}`));
   for (const pod of before.pods) await admin.until(`kubectl logs ${pod} --namespace shop -c muster`, /"RELOADED"/);
   await delay(DETECTION_MS);
   expect({ pods: await web.pods(), gone: shownAsGone().length }).toEqual(before);
   expect(await member()).toMatchObject({ peerState: 'HEALTHY' });
+  await peerShows('its endpoint', ({ state }) => state.apiEndpoint === endpoint);
 });
 
 step('service: the failure of both replicas shows, and the agent stays HEALTHY', async () => {
@@ -277,8 +269,7 @@ async function expectRemoved(): Promise<void> {
 }
 
 step('sidecar: its removal restores the Deployment', async () => {
-  admin.write('apps/web/prod-ap/kustomization.yaml', 'namespace: shop\nresources: [server.yaml]');
-  await web.follow('Add the agent', '--kustomize');
+  await web.kubectl('apply --kustomize base/web');
   await expectRemoved();
 });
 
@@ -286,7 +277,7 @@ step('kubectl patch: it goes over the patch of the last release, and runs its im
   const release = lastRelease();
   await node.importRelease(release);
   const withImage = `sed 's|/muster:.*|/muster:${release}|'`;
-  await web.follow('Add the agent', 'create secret');
+  await web.follow('Store an invitation in a Secret', '', 'install/own-folders.md');
   await admin.run(`
     git -C ${resolve('.')} show ${release}:deploy/sidecar/patch.yaml | ${withImage} > previous.yaml
     ${withImage} deploy/sidecar/patch.yaml > current.yaml`);

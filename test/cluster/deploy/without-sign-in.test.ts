@@ -5,7 +5,7 @@ import { inviteBriefly } from '../../helpers/admin/invite-briefly.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { INSTALL_PAGE } from '../lab/installation.ts';
-import { codeBlock, commandsOf } from '../lab/manual.ts';
+import { codeBlock } from '../lab/manual.ts';
 import { Node } from '../lab/node.ts';
 import { DEADLINE_MS, Terminal } from '../lab/terminal.ts';
 import { OPERATE_PAGE, WebServer } from '../lab/web-server.ts';
@@ -14,7 +14,6 @@ import { OPERATE_PAGE, WebServer } from '../lab/web-server.ts';
 // StatefulSet that runs as root. The other clusters are processes that store nothing.
 const step = procedure();
 
-const OUTBOUND = 'Add it to a cluster that only dials out';
 const LOAD_BALANCER = '10.77.0.151';
 const HOST = 'muster.hq.example.net';
 /** Of the store's first certificate. On a slow machine its pods start with an expired one, which the steps allow. */
@@ -26,7 +25,7 @@ const POLLING = { timeout: DEADLINE_MS, interval: 2_000 };
 const node = new Node('us');
 // On the node, because another test forwards the same port on the laptop.
 const admin = Terminal.open('without-sign-in').at(node).with({ KUBECONFIG: node.kubeconfig });
-const store = new WebServer(admin, { id: 'store-17', namespace: 'till', workload: 'statefulset/web' });
+const store = new WebServer(admin, node, { id: 'store-17', namespace: 'till', workload: 'statefulset/web' });
 const others = new Map<string, AgentProcess>();
 
 const inHq = async (args: string) => admin.run(`kubectl --namespace hq ${args}`);
@@ -62,7 +61,10 @@ const confirm = async (heading: string) =>
 
 beforeAll(async () => {
   node.addAddress(HOST, LOAD_BALANCER);
-  await store.prepare('--set kind=StatefulSet,user=0', 'root-pod');
+  await store.prepare('--set kind=StatefulSet,user=0');
+  store.edit('Add a cluster behind NAT', 'install/networking.md');
+  store.change({ host: undefined, readers: false });
+  await store.render();
   admin.write('settings.yaml', codeBlock(INSTALL_PAGE, 'Install the chart', 'yaml'));
   await admin.run(`muster invite hq --host ${HOST} --output hq.yaml`);
   await installHq();
@@ -83,10 +85,8 @@ step('supervision: no request fails when the certificate expires, nor when pods 
     'acme/store-17.yaml',
     await inviteBriefly(join(admin.folder, 'acme'), 'store-17', { outbound: true }, expiry),
   );
-  const [, createSecret = ''] = commandsOf(store.documented(OUTBOUND));
-  await admin.run(createSecret);
-  store.writeFiles();
-  store.edit(OUTBOUND);
+  // `muster deploy` would wait for a working agent, which this certificate does not promise.
+  await store.kubectl('create secret generic muster-agent --from-file=muster.yaml=acme/store-17.yaml');
   await store.apply();
   await delay(Math.max(0, expiry + 5_000 - Date.now()));
   await store.expectUnharmed();

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import type { Member } from '../../../src/client/member.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import type { Step } from '../../helpers/general/procedure.ts';
-import { codeBlock, commandsOf, OWN_FOLDER } from './manual.ts';
+import { codeBlock, commandsOf } from './manual.ts';
 import type { Node } from './node.ts';
 import { editSettings, STORE_SETTINGS } from './settings.ts';
 import { DEADLINE_MS, type Terminal } from './terminal.ts';
@@ -91,7 +91,7 @@ export function testLabels(step: Step, fleet: Fleet): void {
   });
 
   step('mistake: the invitation for a sidecar says that it displaces the keys of the chart', async () => {
-    const [invite = ''] = documented(OWN_FOLDER, 'Add it to a cluster that only dials out');
+    const [invite = ''] = documented('install/networking.md', 'Add a cluster behind NAT', 'muster up');
     expect(await alice.run(`${invite} 2>&1`)).toMatch(/replaced the keys of store-17[^]*sidecar/);
     await expectNewPodIsReached(fleet);
   });

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # build-images.sh FOLDER: writes the images that the nodes import, in place of a registry:
 #   registry.example.com/muster:VERSION   the Dockerfile of this checkout, under its name in the docs
-#   registry.example.com/muster:COMMIT    the Dockerfile of the last release; with its chart in FOLDER/releases.
+#   registry.example.com/muster:COMMIT    the Dockerfile of the last release; with its checkout and build in FOLDER/releases.
 #                                         An empty LAB_RELEASE leaves it out.
 #   registry.example.com/busybox:1        the sandbox of pods, and a workload
 #   ghcr.io/headlamp-k8s/headlamp:TAG     a stand-in with the user, paths and cp of Headlamp's Dockerfile, under its name in the chart.
@@ -22,7 +22,8 @@ git rev-parse --absolute-git-dir | sed 's/^/gitdir: /' >"$work/checkout/.git"
 
 release=${LAB_RELEASE-$(cut -c -7 .ci/last-release)}
 if [[ -n $release ]]; then
-  git archive --prefix "$release/" "$release" deploy/helm | tar -x -C "$images/releases"
+  built=$(node --input-type module -e "import { buildRelease } from './test/helpers/released/release.ts'; console.log(await buildRelease('$release'))")
+  ln -sfn "$built" "$images/releases/$release"
   released=${XDG_CACHE_HOME:-$HOME/.cache}/muster/image-$release.tar
   if [[ ! -f $released ]]; then
     git archive --prefix "$release/" "$release" | tar -x -C "$work"

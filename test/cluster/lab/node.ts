@@ -8,6 +8,9 @@ if (LAB === '') throw new Error('run these tests with "npm run test:cluster"');
 
 export const LAPTOP_ADDRESS = '10.77.0.254';
 
+/** The checkout of a release, with its build. */
+export const releaseFolder = (commit: string): string => join(LAB, 'images/releases', commit);
+
 /** Adds a name to the DNS of the laptop and of all pods. All test files share it, so each needs names of its own. */
 export function addToDns(name: string, address: string): void {
   const file = join(LAB, 'hosts');
@@ -48,7 +51,7 @@ export class Node {
 
   /** Gives the node the image of a release, whose tag is the commit. @returns the path of its chart */
   async importRelease(commit: string): Promise<string> {
-    const release = join(LAB, 'images/releases', commit);
+    const release = releaseFolder(commit);
     await promisify(execFile)('test/cluster/lab/node.sh', ['import', this.name, `${release}.tar`]);
     return join(release, 'deploy/helm/muster');
   }

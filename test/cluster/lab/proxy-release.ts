@@ -5,10 +5,10 @@ import { eventually } from '../../helpers/general/eventually.ts';
 import { AgentProcess, type MemberJson } from '../../helpers/node/agent-process.ts';
 import { LAPTOP_ADDRESS, Node } from './node.ts';
 import { DEADLINE_MS, Terminal } from './terminal.ts';
-import { WebServer } from './web-server.ts';
+import { HELM_PAGE, WebServer } from './web-server.ts';
 
 const ID = 'prod-sa';
-export const FOLDER = `apps/web/${ID}`;
+export const FOLDER = `sites/${ID}`;
 
 /** All test files share the node and the laptop, so each needs values of its own. */
 interface Place {
@@ -29,7 +29,7 @@ export class ProxyRelease {
     const { namespace } = place;
     this.#place = place;
     this.admin = Terminal.open(namespace).with({ KUBECONFIG: this.node.kubeconfig });
-    this.web = new WebServer(this.admin, { id: ID, namespace, workload: 'deployment/web' });
+    this.web = new WebServer(this.admin, this.node, { id: ID, namespace, workload: 'deployment/web' });
   }
 
   /** Installs the server without the agent, and starts the other cluster. */
@@ -40,22 +40,21 @@ export class ProxyRelease {
     const program = `${process.env['LAB_TOOLS']}/conda/bin/oauth2-proxy`;
     // Of the lab's images, only Muster's has glibc.
     this.admin.write('values.yaml', stringify({ program, image: `registry.example.com/muster:${version}` }));
-    await this.web.install('proxy-chart', '--values values.yaml');
-    await this.admin.run(`
-      muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port ${peerPort} --output peer.yaml
-      muster invite ${ID} --host ${host} --output acme/${ID}.yaml`);
+    await this.web.prepareChart('proxy-chart', '--values values.yaml');
+    this.web.change({ host, cluster: { serviceCheckUrl: 'http://127.0.0.1:4180/ready' } });
+    await this.admin.run(`muster invite peer --host ${LAPTOP_ADDRESS} --gossip-port ${peerPort} --output peer.yaml`);
     const flags = ['--config', join(this.admin.folder, 'peer.yaml'), '--gossip-bind', `${LAPTOP_ADDRESS}:${peerPort}`];
     this.#peer = await new AgentProcess('peer', flags).ready(DEADLINE_MS);
   }
 
-  /** Runs a block of the section "Plain Helm" in own-folder.md. */
+  /** Runs a block of the section "Plain Helm" in docs/install/helm-flux-argo.md. */
   async follow(containing: string): Promise<string> {
-    return this.web.follow('Plain Helm', containing);
+    return this.web.follow('Plain Helm', containing, HELM_PAGE);
   }
 
   async addAgent(): Promise<void> {
-    await this.web.follow('Add the agent', 'create secret');
-    for (const command of ['muster sidecar', 'preflight', 'plugin install', 'helm upgrade']) await this.follow(command);
+    await this.web.followAgreeing('Plain Helm', 'muster deploy', HELM_PAGE);
+    for (const command of ['preflight', 'plugin install', 'helm upgrade']) await this.follow(command);
     this.node.assignLoadBalancer(this.#place.namespace, 'muster-agent', this.#place.loadBalancer);
     await this.expectListed();
   }

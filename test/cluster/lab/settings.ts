@@ -29,9 +29,13 @@ export function editSettings(
 /** Merges a block into the file that its first line names, if it names one. */
 export function mergeBlock(terminal: Pick<Terminal, 'folder' | 'write'>, block: string): void {
   const [, name] = /^# (\S+\.yaml)\n/.exec(block) ?? [];
-  if (name === undefined) return;
+  if (name !== undefined) mergeInto(terminal, name, parse(block));
+}
+
+/** Merges values into a YAML file. A key whose value is undefined is deleted. */
+export function mergeInto(terminal: Pick<Terminal, 'folder' | 'write'>, name: string, values: unknown): void {
   const path = join(terminal.folder, name);
   mkdirSync(dirname(path), { recursive: true });
   const old: unknown = existsSync(path) ? parse(readFileSync(path, 'utf8')) : {};
-  terminal.write(name, stringify(merged(old, parse(block))));
+  terminal.write(name, stringify(merged(old, values)));
 }

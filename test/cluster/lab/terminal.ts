@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
@@ -37,14 +37,23 @@ export class Terminal {
     const folder = join(LAB, 'home', person);
     const bin = join(folder, 'node_modules/.bin');
     mkdirSync(bin, { recursive: true });
-    symlinkSync(resolve('dist/src/cli/main.js'), join(bin, 'muster'));
     symlinkSync(resolve('deploy'), join(folder, 'deploy'));
     const installed = join(folder, 'installed');
     mkdirSync(join(installed, 'lib/node_modules'), { recursive: true });
-    symlinkSync(resolve('.'), join(installed, 'lib/node_modules/muster-mesh'));
     writeFileSync(join(folder, '.npmrc'), `update-notifier=false\nprefix=${installed}\n`);
     // Helm and kubectl live briefly, so collecting garbage at Go's default rate only costs time.
-    return new Terminal(folder, { HOME: folder, PATH: `${bin}:${process.env['PATH']}`, GOGC: '400' });
+    const terminal = new Terminal(folder, { HOME: folder, PATH: `${bin}:${process.env['PATH']}`, GOGC: '400' });
+    terminal.installPackage('.');
+    return terminal;
+  }
+
+  /** Makes the build of a checkout the installed package, with its `muster` command. */
+  installPackage(checkout: string): void {
+    const links = { 'node_modules/.bin/muster': 'dist/src/cli/main.js', 'installed/lib/node_modules/muster-mesh': '.' };
+    for (const [link, target] of Object.entries(links)) {
+      rmSync(join(this.folder, link), { force: true });
+      symlinkSync(resolve(checkout, target), join(this.folder, link));
+    }
   }
 
   /** The same folder with more variables. */

@@ -2,71 +2,93 @@ import { resolve } from 'node:path';
 import { assert } from 'vitest';
 import { MEMBERLIST_PATH } from '../../../src/memberlist/json/paths.ts';
 import type { MemberJson } from '../../helpers/node/agent-process.ts';
-import { codeBlock, inOwnFolder, OWN_FOLDER } from './manual.ts';
-import { editSettings } from './settings.ts';
+import { codeBlock } from './manual.ts';
+import type { Node } from './node.ts';
+import { editSettings, mergeInto } from './settings.ts';
 import type { Terminal } from './terminal.ts';
 
 export const SIDECAR_PAGE = 'install/sidecar.md';
 export const OPERATE_PAGE = 'operate/everyday.md';
 export const REFERENCE = 'install/sidecar-options.md';
 export const HELM_PAGE = 'install/helm-flux-argo.md';
+export const UPGRADE_PAGE = 'operate/upgrade.md';
 const PREPARE = 'Prepare the image, the mesh and a server';
-const FILES = 'The files';
+const ADD = 'Add the agent';
 const DOCUMENTED = { id: 'prod-ap', namespace: 'shop', workload: 'deployment/web' };
 
 /**
- * A server from web-chart, with a client that asks its Service five times a second. It adapts the commands of the
- * sidecar's guides to a folder of `muster sidecar`.
+ * A site: a server from web-chart, with a client that asks its Service five times a second. It plays `prod-ap` of the
+ * sidecar's guides, and adapts their blocks to its own names. Their `prod-eu` stays in sites.yaml, but is not deployed.
  */
 export class WebServer {
   readonly #admin: Terminal;
+  readonly #node: Node;
   readonly #names: typeof DOCUMENTED;
   #responses = 0;
 
-  constructor(admin: Terminal, names = DOCUMENTED) {
-    this.#admin = admin;
+  constructor(admin: Terminal, node: Node, names = DOCUMENTED) {
+    this.#admin = admin.with({ KUBECONFIG: node.kubeconfig });
+    this.#node = node;
     this.#names = names;
   }
 
-  documented(heading: string, containing = '', page = OWN_FOLDER): string {
+  documented(heading: string, containing = '', page = SIDECAR_PAGE): string {
     return this.#adapted(codeBlock(page, heading, 'sh', containing));
   }
 
-  async follow(heading: string, containing = '', page = OWN_FOLDER): Promise<string> {
+  async follow(heading: string, containing = '', page = SIDECAR_PAGE): Promise<string> {
     return this.#admin.run(this.documented(heading, containing, page));
   }
 
+  /** Like {@link follow} on a terminal, on which `muster deploy` can ask. */
+  async followAgreeing(heading: string, containing = '', page = SIDECAR_PAGE): Promise<string> {
+    return this.#admin.runAgreeing(this.documented(heading, containing, page));
+  }
+
   /** Writes the files that the guide shows below a heading. */
-  edit(heading: string, page = OWN_FOLDER): void {
+  edit(heading: string, page = SIDECAR_PAGE): void {
     editSettings(this.#admin, page, heading, (block) => this.#adapted(block));
+  }
+
+  /** Merges keys into this site's entry in sites.yaml. */
+  change(keys: object): void {
+    mergeInto(this.#admin, 'sites.yaml', { sites: { [this.#names.id]: keys } });
   }
 
   async kubectl(args: string): Promise<string> {
     return this.#admin.run(`kubectl --namespace ${this.#names.namespace} ${args}`);
   }
 
-  /** Writes the cluster's kustomization and overrides by hand. */
-  writeFiles(): void {
-    this.edit(FILES);
+  /** Writes the guide's sites.yaml, and the server's manifests as `base/web`. */
+  async writeFiles(helmFlags = ''): Promise<void> {
+    this.edit(PREPARE);
+    this.edit(ADD);
+    await this.#admin.run(`helm template web ${import.meta.dirname}/web-chart ${helmFlags} > base/web/server.yaml`);
   }
 
-  /** Installs the server with Helm, starts the client, and prepares a folder for {@link writeFiles}. */
-  async prepare(helmFlags = '', label = 'true'): Promise<void> {
-    const { id, namespace } = this.#names;
-    await this.install('web-chart', helmFlags);
-    await this.#admin.run(`
-      ${this.documented(FILES, 'mkdir')}
-      helm template web ./web-chart --namespace ${namespace} ${helmFlags} \
-        --set-json 'deploymentLabels={"muster.internal/sidecar":"${label}"}' > apps/web/${id}/server.yaml`);
+  /** Writes the files, starts the server without an agent and the client, and creates the mesh. */
+  async prepare(helmFlags = ''): Promise<void> {
+    await this.writeFiles(helmFlags);
+    await this.kubectl(`create namespace ${this.#names.namespace}`);
+    await this.kubectl('apply --kustomize base/web');
+    await this.follow(PREPARE, 'muster init');
+    await this.#startClient();
   }
 
-  /** Like {@link prepare} for any chart in this folder, but prepares no folder. */
-  async install(chart: string, helmFlags: string): Promise<void> {
-    const { namespace } = this.#names;
+  /** Like {@link prepare} for a Helm release of a chart in this folder. */
+  async prepareChart(chart: string, helmFlags: string): Promise<void> {
+    this.edit(ADD);
+    this.edit("Name the chart's workload", HELM_PAGE);
+    mergeInto(this.#admin, 'sites.yaml', { workload: undefined });
     await this.#admin.run(`
       ln -s ${resolve('test/cluster/lab', chart)} web-chart
-      helm install web ./web-chart --namespace ${namespace} --create-namespace ${helmFlags}
-      ${this.documented(PREPARE, 'muster init', SIDECAR_PAGE)}`);
+      helm install web ./web-chart --namespace ${this.#names.namespace} --create-namespace ${helmFlags}`);
+    await this.follow(PREPARE, 'muster init');
+    await this.#startClient();
+  }
+
+  async #startClient(): Promise<void> {
+    const { namespace } = this.#names;
     const address = await this.kubectl('get service web --output jsonpath={.spec.clusterIP}');
     const request = `timeout 20 wget -qO /dev/null http://${address}/healthz && echo ok`;
     const loop = `until (${request}) 2>/dev/null; do usleep 200000; done; while usleep 200000; do (${request} || date) & done`;
@@ -87,10 +109,32 @@ export class WebServer {
     assert.match(await this.kubectl('get pods --output jsonpath={..restartCount}'), /^0(?: 0)+$/);
   }
 
-  /** Applies the kustomization, and waits until the previous pods have ended. */
-  async apply(): Promise<void> {
-    await this.follow('Add the agent', '--kustomize');
+  async render(): Promise<void> {
+    await this.follow(ADD, 'muster render');
+  }
+
+  /** Renders and deploys the site, and waits until the previous pods have ended. @returns what the screen showed */
+  async deploy(): Promise<string> {
+    await this.render();
+    const screen = await this.followAgreeing(ADD, 'muster deploy');
     await this.settledAt(2);
+    return screen;
+  }
+
+  /** The commands of a pipeline that applies the site's folder with kubectl. */
+  get pipeline(): string {
+    const { id, namespace, workload } = this.#names;
+    return `kubectl apply --kustomize sites/${id}\nkubectl rollout status ${workload} --namespace ${namespace}`;
+  }
+
+  /** Runs {@link pipeline}, and waits until the previous pods have ended. */
+  async apply(): Promise<void> {
+    await this.#admin.run(this.pipeline);
+    await this.settledAt(2);
+  }
+
+  async preflight(): Promise<string> {
+    return this.follow('The preflight', '', REFERENCE);
   }
 
   async checkAgent(): Promise<void> {
@@ -144,8 +188,10 @@ export class WebServer {
 
   #adapted(text: string): string {
     const { id, namespace, workload } = this.#names;
-    return inOwnFolder(text)
+    return text
+      .replace(/^muster deploy prod-eu.*\n/m, '')
       .replaceAll(DOCUMENTED.id, id)
+      .replaceAll(new RegExp(`(?<=context:? )${id}`, 'g'), this.#node.name)
       .replaceAll(DOCUMENTED.namespace, namespace)
       .replaceAll(DOCUMENTED.workload, workload);
   }
