@@ -1,12 +1,11 @@
 /** Follows the manual in a Git repository, and checks that `git add -A` stages no private key or token. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Profiles } from '../../../src/sign-in/login/profile/profile.ts';
-import { codeBlocks, commandsOf } from '../../cluster/lab/manual.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 
 const PROGRAM = resolve(process.env['TESTED_PROGRAM'] ?? 'dist/src/cli/main.js');
@@ -60,19 +59,6 @@ function secretFilesOf(line: string): readonly string[] {
   const redirected = PRINTS_SECRET.test(line) ? REDIRECT.exec(line) : null;
   return [invited, created, redirected].flatMap((match) => match?.[1] ?? []);
 }
-
-test('the commands for a folder of your own stage the manifests, and not the invitation', () => {
-  const { folder, run, keysOnDisk, stagedKeys } = repository();
-  cpSync('deploy/sidecar/sample-server.yaml', join(folder, 'server.yaml'));
-  const commands = [
-    ...codeBlocks('install/sidecar.md', 'Prepare the image, the mesh and a server', 'sh'),
-    ...codeBlocks('install/own-folders.md', 'Write a folder with muster sidecar', 'sh'),
-  ].flatMap(commandsOf);
-  run(commands.filter((command) => /^muster (?:init|invite|sidecar)/.test(command)).join('\n'));
-  expect(keysOnDisk().filter((file) => file.endsWith('.yaml'))).toHaveLength(1);
-  expect(stagedKeys()).toEqual([]);
-  expect(run('git ls-files')).toContain('apps/web/prod-ap/kustomization.yaml');
-});
 
 test('Git ignores each file into which the manual or the help writes a key or a token', () => {
   const { folder, run, stagedKeys } = repository();

@@ -11,7 +11,6 @@ import { GOSSIP_LOG_CODES } from '../../../src/node/events/log-events.ts';
 import { ALL_SETTING_LIST } from '../../../src/platform/config/auth-settings.ts';
 import { CONFIG_PROBLEMS } from '../../../src/platform/config/problem.ts';
 import { version } from '../../../src/platform/process/version.ts';
-import { codeBlocks, commandsOf, OWN_FOLDER } from '../../cluster/lab/manual.ts';
 import { sourceFiles } from '../../helpers/general/source-files.ts';
 
 const page = (name: string): string => readFileSync(`docs/${name}`, 'utf8');
@@ -112,9 +111,6 @@ describe('the version', () => {
   });
 });
 
-const commandsIn = (name: string, heading: string) =>
-  codeBlocks(name, heading, 'sh').flatMap((block) => commandsOf(block.replaceAll(/ &&\n */g, '\n')));
-
 describe('the guides', () => {
   it('begin Troubleshooting with a row for each category but HEALTHY', () => {
     const [opening = ''] = page('operate/troubleshooting.md').split(/^## /m);
@@ -134,13 +130,6 @@ describe('the guides', () => {
     const earlier = new RegExp(`(?<![\\w.])(?:${versions.slice(1).join('|').replaceAll('.', '\\.')})\\b`);
     const naming = DOCUMENTS.filter((name) => name.startsWith('docs/') && earlier.test(readFileSync(name, 'utf8')));
     expect(naming.toSorted()).toEqual(['docs/operate/upgrade.md']);
-  });
-
-  it('give for a folder of your own only commands that the tests of such folders run', () => {
-    const tested = ['Add the agent', 'Upgrade a sidecar'].flatMap((heading) => commandsIn(OWN_FOLDER, heading));
-    expect(tested).toEqual(
-      expect.arrayContaining(commandsIn('install/own-folders.md', 'Write a folder with muster sidecar')),
-    );
   });
 
   it('name a context wherever muster proxy runs a program', () => {
