@@ -1,18 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { OWN_FOLDER } from '../../cluster/lab/manual.ts';
-import { editSettings } from '../../cluster/lab/settings.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
+import { GuideCheckout } from '../lab/guide-checkout.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
 
 // Kustomize adds `commonLabels` to the selectors of Services, but cannot add them to the pods of a HelmRelease.
 
-const CLUSTER = 'apps/web/prod-ap';
-const BUILD = `kubectl kustomize ${CLUSTER}`;
-const COMPONENTS = ['../muster', '../muster/flux', '../muster/siblings', '../muster/readers'];
+const PAGE = 'install/helm-flux-argo.md';
+const SITE = 'sites/prod-ap';
+const BUILD = `kubectl kustomize ${SITE}`;
 
 interface Manifest {
   readonly kind: string;
@@ -26,25 +23,24 @@ interface Manifest {
 }
 
 let server: ApiAdmin;
-const folder = mkdtempSync(join(tmpdir(), 'muster-flux-labels-'));
+let checkout: GuideCheckout;
 beforeAll(async () => {
   server = await sharedApiServer();
+  checkout = new GuideCheckout(server);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => checkout[Symbol.dispose]());
 
-const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
-const run = async (script: string) =>
-  (await server.run('bash', '-euo', 'pipefail', '-c', `cd ${folder}\n${script}`)).stdout;
-const preflight = async () => run(`${BUILD} | ${resolve('dist/src/cli/main.js')} preflight -`);
+const run = async (script: string) => checkout.run(script);
+const preflight = async () => run(`${BUILD} | muster preflight -`);
 const identityOf = ({ metadata, spec }: Manifest) => [metadata.uid, metadata.labels, spec.clusterIP, spec.ports];
 
 /** Does what Flux would, and creates a pod of the workload. @returns Muster's Services as they are stored */
 async function reconcile(): Promise<readonly Manifest[]> {
   const objects = parseAllDocuments(await run(BUILD)).map((each) => each.toJS() as Manifest);
   const renderer = objects.find(({ kind }) => kind === 'HelmRelease')?.spec.postRenderers[0].kustomize;
-  write('kustomization.yaml', stringify({ resources: ['chart.yaml'], ...renderer }));
+  checkout.write('kustomization.yaml', stringify({ resources: ['chart.yaml'], ...renderer }));
   const items = objects.filter(({ kind }) => kind !== 'HelmRelease');
-  write('objects.yaml', stringify({ apiVersion: 'v1', kind: 'List', items }));
+  checkout.write('objects.yaml', stringify({ apiVersion: 'v1', kind: 'List', items }));
   const stored = await run(`
     kubectl apply --server-side --filename objects.yaml >&2
     helm template web ${resolve('test/cluster/lab/web-chart')} --set deploymentLabels.app=web > chart.yaml
@@ -64,23 +60,18 @@ async function podsSelectedBy({ spec }: Manifest): Promise<number> {
 }
 
 test("commonLabels beside a HelmRelease: the preflight names the cause, and the guide's line mends the Services in place", async () => {
-  await run(`
-    mkdir -p ${CLUSTER} apps/web/muster
-    cp -R ${resolve('deploy/sidecar')}/. apps/web/muster`);
-  const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } };
-  write(`${CLUSTER}/server.yaml`, stringify(release));
-  const followGuide = () =>
-    editSettings({ folder, write }, OWN_FOLDER, 'Flux', (text) =>
-      text.replace('siblings]', 'siblings, ../muster/readers]'),
-    );
-  followGuide();
-  const own = { namespace: server.namespace, resources: ['server.yaml'], commonLabels: { team: 'shop' } };
-  write(`${CLUSTER}/kustomization.yaml`, stringify({ ...own, components: COMPONENTS }));
+  checkout.writeSites();
+  checkout.edit(PAGE, "Name the chart's workload");
+  checkout.set('sites.yaml', { namespace: server.namespace });
+  const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' }, spec: {} };
+  checkout.write('base/web/server.yaml', stringify(release));
+  await run('muster render');
+  checkout.set(`${SITE}/kustomization.yaml`, { commonLabels: { team: 'shop' } });
   const before = await reconcile();
   expect(await Promise.all(before.map(podsSelectedBy))).toEqual([0, 0, 0]);
   expect(await preflight()).toMatch(/^warning +selector .*label team.*commonLabels.*\n.*muster\/flux\/selectors/m);
 
-  followGuide();
+  checkout.edit(PAGE, 'Flux');
   const after = await reconcile();
   expect(await Promise.all(after.map(podsSelectedBy))).toEqual([2, 2, 2]);
   expect(await preflight()).not.toContain('selector');

@@ -1,21 +1,27 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { codeBlock, codeBlocks, inOwnFolder, OWN_FOLDER, sidecarExample } from '../../cluster/lab/manual.ts';
-import { editSettings, mergeBlock } from '../../cluster/lab/settings.ts';
+import { codeBlock, codeBlocks } from '../../cluster/lab/manual.ts';
+import { mergeBlock } from '../../cluster/lab/settings.ts';
+import { sidecarExample } from '../../helpers/docs/guide-folder.ts';
 import type { ApiAdmin } from '../lab/api-admin.ts';
+import { GuideCheckout } from '../lab/guide-checkout.ts';
 import { REPEATING_POD } from '../lab/repeating-pod.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
 
-// The variants of deploy/sidecar, from the text of the docs. test/cluster runs the sidecar in real pods.
+// The variants of deploy/sidecar, from the text of the docs. Each test starts from the sidecar guide's files.
+// test/cluster runs the sidecar in real pods.
 
 const OPERATE_PAGE = 'operate/everyday.md';
 const REFERENCE = 'install/sidecar-options.md';
-const CLUSTER = 'apps/web/prod-ap';
-const BUILD = `kubectl kustomize ${CLUSTER}`;
+const HELM_PAGE = 'install/helm-flux-argo.md';
+const NETWORKING = 'install/networking.md';
+const SERVER = 'base/web/server.yaml';
+const SITE = 'sites/prod-ap';
+const OWN_FILE = `${SITE}/kustomization.yaml`;
+const BUILD = `kubectl kustomize ${SITE}`;
 const UNLABELLED = 'helm template web ./web-chart --set deploymentLabels.app=web';
 
 interface Manifest {
@@ -25,19 +31,25 @@ interface Manifest {
 }
 
 let server: ApiAdmin;
-let folder: string;
+let checkout: GuideCheckout;
 
-async function run(script: string): Promise<string> {
-  const npx = `muster() { ${resolve('dist/src/cli/main.js')} "$@"; }; npx() { "$@"; }`;
-  const prelude = `cd ${folder}; export HELM_DATA_HOME=$PWD/helm; ${npx}`;
-  return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${script}`)).stdout;
+const run = async (script: string) => checkout.run(script);
+const write = (name: string, content: string) => checkout.write(name, content);
+const edit = (heading: string, page: string) => checkout.edit(page, heading);
+const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
+
+/** Renders the sites, with other values for these keys of sites.yaml. */
+async function renderSites(keys: object = {}): Promise<void> {
+  checkout.set('sites.yaml', keys);
+  await run('muster render');
 }
 
-const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
-const withOwnImage = (text: string) => text.replace(/\S+ # your image/, 'own.example.com/muster');
-const edit = (heading: string, page: string) =>
-  editSettings({ folder, write }, page, heading, (block) => inOwnFolder(withOwnImage(block)));
-const objectsOf = async (script: string) => parseAllDocuments(await run(script)).map((each) => each.toJS() as Manifest);
+/** Renders the sites for a chart that no Kustomize folder installs. */
+async function renderForChart(keys: object = {}): Promise<void> {
+  edit("Name the chart's workload", HELM_PAGE);
+  await run("sed -i '/^workload:/d' sites.yaml");
+  await renderSites(keys);
+}
 
 /** The workloads that have the agent, as the API server would store them. */
 async function withAgent(build: string): Promise<readonly Manifest[]> {
@@ -57,8 +69,9 @@ function web(agent: object = {}): object {
 const REPEATING = { spec: { template: { spec: REPEATING_POD } } };
 
 async function repeatEntries(): Promise<void> {
-  const file = `${CLUSTER}/server.yaml`;
-  write(file, await run(`kubectl patch --local -f ${file} --type merge -p '${JSON.stringify(REPEATING)}' -o yaml`));
+  // This pod has no readiness probe.
+  checkout.set('sites.yaml', { cluster: { serviceCheckUrl: 'http://127.0.0.1:8080/healthz' } });
+  write(SERVER, await run(`kubectl patch --local -f ${SERVER} --type merge -p '${JSON.stringify(REPEATING)}' -o yaml`));
 }
 
 beforeAll(async () => {
@@ -67,19 +80,16 @@ beforeAll(async () => {
   for (const name of ['shop', 'renamed', 'patched', 'broad']) await server.run('kubectl', 'create', 'namespace', name);
 });
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'muster-sidecar-'));
-  await run(`
-    ln -s ${resolve('deploy')} ${resolve('test/cluster/lab/web-chart')} .
-    ${codeBlock(OWN_FOLDER, 'The files', 'sh')}
-    cp deploy/sidecar/sample-server.yaml ${CLUSTER}/server.yaml`);
-  edit('The files', OWN_FOLDER);
+  checkout = new GuideCheckout(server);
+  checkout.writeSites();
+  await run(`ln -s ${resolve('test/cluster/lab/web-chart')} .`);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => checkout[Symbol.dispose]());
 
 test.each(['Deployment', 'StatefulSet', 'DaemonSet'])(
   'component: a %s gets the agent and a variable, but no user',
   async (kind) => {
-    await run(`sed -i 's/Deployment/${kind}/; /replicas/d' ${CLUSTER}/server.yaml`);
+    await run(`sed -i 's/Deployment/${kind}/; /replicas/d' ${SERVER}; muster render`);
     edit('Change labels and other settings', OPERATE_PAGE);
     const env = expect.arrayContaining(
       ['MUSTER_SUPERVISE', 'MUSTER_DEAD_RETENTION'].map((name): unknown => expect.objectContaining({ name })),
@@ -90,20 +100,20 @@ test.each(['Deployment', 'StatefulSet', 'DaemonSet'])(
   },
 );
 
-test('component: a chart without a value for the label gets it from a component', async () => {
-  edit('Select the workload', OWN_FOLDER);
-  await run(`${UNLABELLED} > ${CLUSTER}/server.yaml`);
+test('component: a chart without a value for the label gets it from muster render', async () => {
+  await run(`${UNLABELLED} > ${SERVER}; muster render`);
   expect(await withAgent(BUILD)).toMatchObject([web()]);
 });
 
 test('component: all references follow a prefix, the account has only its Secret, and applying again keeps the state', async () => {
-  await run(String.raw`sed -i 's/namespace: shop/namespace: renamed\nnamePrefix: eu-/' ${CLUSTER}/kustomization.yaml`);
+  await renderSites({ namespace: 'renamed' });
+  checkout.set(OWN_FILE, { namePrefix: 'eu-' });
   expect((await run(BUILD)).match(/(?<!eu-)muster-agent.*/g)).toEqual(['muster-agent']);
   const kubectl = 'kubectl --namespace renamed';
   const [agent, anybody] = ['eu-muster-agent-state', 'default'].map(
     (name) => `${kubectl} --as system:serviceaccount:renamed:${name}`,
   );
-  await run(`kubectl apply --kustomize ${CLUSTER}`);
+  await run(`kubectl apply --kustomize ${SITE}`);
   const rightsOf = async (who = '') => (await run(`${who} auth can-i --list | tr -s ' '`)).split('\n');
   const ofAnybody = await rightsOf(anybody);
   expect((await rightsOf(agent)).filter((line) => !ofAnybody.includes(line))).toEqual([
@@ -112,19 +122,19 @@ test('component: all references follow a prefix, the account has only its Secret
 
   const stored = await run(`
     ${kubectl} patch secret eu-muster-agent-state --field-manager muster --patch 'data: { state: a2VwdA== }' >&2
-    kubectl apply --kustomize ${CLUSTER} >&2
-    kubectl apply --kustomize ${CLUSTER} --server-side --force-conflicts >&2
+    kubectl apply --kustomize ${SITE} >&2
+    kubectl apply --kustomize ${SITE} --server-side --force-conflicts >&2
     ${agent} get secret eu-muster-agent-state --output jsonpath={.data.state}`);
   expect(stored).toBe('a2VwdA==');
 });
 
 test('component: it takes over from kubectl patch, with the names of objects defined before their use', async () => {
+  await renderSites({ namespace: 'patched' });
   const variables = await run(`
     kubectl apply --namespace patched --filename deploy/sidecar/sample-server.yaml >&2
     { ${codeBlocks(REFERENCE, 'Use kubectl patch', 'sh').join('').replaceAll('shop', 'patched')} } >&2
     { ${codeBlock(REFERENCE, 'Calls between pods', 'sh').replaceAll('shop', 'patched')} } >&2
-    sed -i s/shop/patched/ ${CLUSTER}/kustomization.yaml
-    kubectl apply --kustomize ${CLUSTER} >&2
+    kubectl apply --kustomize ${SITE} >&2
     kubectl get deployment web --namespace patched --output 'jsonpath={..env[*].name}'`);
   expect(variables).toContain(' STATE_SECRET MUSTER_STATE_SECRET ');
   expect(variables).toContain('SIBLINGS_SERVICE MUSTER_SIBLINGS');
@@ -133,41 +143,58 @@ test('component: it takes over from kubectl patch, with the names of objects def
 test.each([
   ['Change labels and other settings', OPERATE_PAGE],
   ['Patch the agent', REFERENCE],
-  ['Proxies and company CAs', 'install/networking.md'],
-  ['Select the workload', OWN_FOLDER],
+  ['Proxies and company CAs', NETWORKING],
 ])('the patch under "%s" keeps the repeated entries of the server', async (heading, page) => {
   await repeatEntries();
+  await renderSites();
   edit(heading, page);
   expect((await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment')).toMatchObject(REPEATING);
+});
+
+test('the patch that labels the workload keeps the repeated entries of the server', async () => {
+  await run(`sed -i /muster.internal/d ${SERVER}`);
+  await repeatEntries();
+  await renderSites();
+  const workload = (await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment');
+  expect(workload).toMatchObject(REPEATING);
+  expect(workload).toMatchObject(web());
 });
 
 test.each(['without-supervisor', 'pod-token'])(
   'the example %s keeps the repeated entries of the server',
   async (name) => {
     await repeatEntries();
-    mergeBlock({ folder, write }, sidecarExample(name));
+    await renderSites();
+    mergeBlock(checkout, sidecarExample(name));
     expect((await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment')).toMatchObject(REPEATING);
   },
 );
 
 test('a second server passes the preflight with its own namespace and invitation', async () => {
-  const heading = 'Add a second server to a cluster';
+  await checkout.prepare('prod-ap', 'login');
+  edit('Add a second server to a cluster', REFERENCE);
   const printed = await run(`
-    export HOME=$PWD; npx muster init acme; cp deploy/sidecar/sample-server.yaml login.yaml
-    kubectl create namespace login; kubectl create serviceaccount default --namespace login
-    ${codeBlock(OWN_FOLDER, heading, 'sh').replace('--image registry.', '--image own.')}`);
-  expect(printed).toMatch(/is for prod-ap-login.*deployment.apps\/web created/s);
+    muster init acme; cp -R base/web base/login; kubectl apply --namespace login --kustomize base/login; NS=login
+    { ${codeBlock(OPERATE_PAGE, 'Add a cluster', 'sh').replace('prod-us', 'prod-ap-login')} } 2>&1`);
+  expect(printed).toContain('The preflight has found no problems');
   expect(printed).not.toMatch(/^warning/m);
+  const get = async (what: string) => run(`kubectl get --namespace login ${what}`);
+  expect(JSON.parse(await get('deployment/web --output json'))).toMatchObject(web());
+  expect(atob(await get("secret/muster-agent --output 'jsonpath={.data.*}'"))).toBe(
+    checkout.read('acme/prod-ap-login.yaml'),
+  );
 });
 
 test('outbound: the load balancer goes, and the headless Service stays', async () => {
-  await run(`sed -i 's|- ../muster$|&\\n  &/outbound|' ${CLUSTER}/kustomization.yaml`);
-  expect((await objectsOf(BUILD)).filter(({ kind }) => kind === 'Service')).toMatchObject([
+  edit('Add a cluster behind NAT', NETWORKING);
+  await renderSites({ readers: false });
+  expect((await objectsOf('kubectl kustomize sites/store-17')).filter(({ kind }) => kind === 'Service')).toMatchObject([
     { metadata: { name: 'muster-agent-pods' }, spec: { clusterIP: 'None', publishNotReadyAddresses: true } },
   ]);
 });
 
 test('component: the documented patch raises the requests, and keeps the memory limit and the supervisor', async () => {
+  await renderSites();
   edit('Patch the agent', REFERENCE);
   const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'true' }]);
   const resources = { requests: { cpu: '100m', memory: '192Mi' }, limits: { memory: '512Mi' } };
@@ -175,14 +202,16 @@ test('component: the documented patch raises the requests, and keeps the memory 
 });
 
 test('component: the documented patch turns off the supervisor', async () => {
-  mergeBlock({ folder, write }, sidecarExample('without-supervisor'));
+  await renderSites();
+  mergeBlock(checkout, sidecarExample('without-supervisor'));
   const env = expect.arrayContaining([{ name: 'MUSTER_SUPERVISE', value: 'false' }]);
   expect(await withAgent(BUILD)).toMatchObject([web({ env })]);
 });
 
 test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
+  await renderSites();
   mergeBlock(
-    { folder, write },
+    checkout,
     sidecarExample('without-supervisor')
       .replaceAll('env/2', 'env/1')
       .replace('SUPERVISE', 'SIBLINGS')
@@ -192,12 +221,13 @@ test('component: the documented patch empties MUSTER_SIBLINGS', async () => {
 });
 
 test('component: a patch of all Services cannot expose the headless one, and a name in its target mends it', async () => {
+  await renderSites({ namespace: 'broad', readers: false });
   const patch = stringify([
     { op: 'add', path: '/spec/type', value: 'NodePort' },
     { op: 'replace', path: '/spec/ports/0/port', value: 443 },
   ]);
   const apply = async (target: object) => {
-    write('kustomization.yaml', stringify({ namespace: 'broad', resources: [CLUSTER], patches: [{ target, patch }] }));
+    write('kustomization.yaml', stringify({ resources: [SITE], patches: [{ target, patch }] }));
     await run('kubectl apply --kustomize .');
   };
   const types = 'kubectl get services --namespace broad --output jsonpath={..spec.type}';
@@ -208,19 +238,19 @@ test('component: a patch of all Services cannot expose the headless one, and a n
 });
 
 test.each([
-  ['"true"', 'siblings', { startupProbe: {} }],
-  ['root-pod', 'siblings', { securityContext: { runAsNonRoot: true, runAsUser: 65_532 } }],
-  ['"true"', 'siblings, ../muster/service-mesh', { lifecycle: { postStart: {} } }],
+  ['an ordinary pod', false, false, { startupProbe: {} }],
+  ['a pod that runs as root', true, false, { securityContext: { runAsNonRoot: true, runAsUser: 65_532 } }],
+  ['a pod in a service mesh', false, true, { lifecycle: { postStart: {} } }],
 ])(
-  'Flux: a workload with the label %s gets the agent from the components flux and %s',
-  async (label, components, agent) => {
+  'Flux: %s gets the agent from the post-renderer of the HelmRelease',
+  async (_pod, rootPod, hasServiceMesh, agent) => {
     write(
-      `${CLUSTER}/server.yaml`,
-      stringify({ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' } }),
+      SERVER,
+      stringify({ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' }, spec: {} }),
     );
-    editSettings({ folder, write }, OWN_FOLDER, 'Flux', (text) =>
-      withOwnImage(text).replace('siblings]', `${components}]`).replace('value: "true"', `value: ${label}`),
-    );
+    edit("Name the chart's workload", HELM_PAGE);
+    await renderSites({ rootPod });
+    if (hasServiceMesh) edit('Istio and Linkerd', REFERENCE);
     const objects = await objectsOf(BUILD);
     expect(objects.map(({ metadata }) => metadata.name)).toEqual(
       expect.arrayContaining(['muster-agent-state', 'muster-agent-pods']),
@@ -231,20 +261,22 @@ test.each([
     write('kustomization.yaml', stringify({ resources: ['chart.yaml'], ...renderer?.kustomize }));
     const workloads = await withAgent(`${UNLABELLED} > chart.yaml && kubectl kustomize`);
     expect(workloads).toMatchObject([web({ ...agent, env })]);
-    expect(/startupProbe|livenessProbe/.test(JSON.stringify(workloads))).toBe(components === 'siblings');
+    expect(/startupProbe|livenessProbe/.test(JSON.stringify(workloads))).toBe(!hasServiceMesh);
   },
 );
 
 test('service-mesh: the agent has a hook in place of its probes, and the server keeps its own', async () => {
-  edit('Istio and Linkerd', OWN_FOLDER);
+  await renderSites();
+  edit('Istio and Linkerd', REFERENCE);
   const workloads = await withAgent(BUILD);
   expect(workloads).toMatchObject([web({ lifecycle: { postStart: {} } })]);
   expect(JSON.stringify(workloads).match(/\w+Probe/g)).toEqual(['readinessProbe']);
 });
 
 test('component: it changes nothing in a workload that already has the agent', async () => {
+  await renderSites();
   const once = (await objectsOf(BUILD)).find(({ kind }) => kind === 'Deployment');
-  write(`${CLUSTER}/server.yaml`, stringify(once));
+  write(SERVER, stringify(once));
   expect(await objectsOf(BUILD)).toContainEqual(once);
 });
 
@@ -252,15 +284,16 @@ test('component: a native sidecar of the user keeps a repeated port and variable
   const ports = ['http', 'metrics'].map((name) => ({ name, containerPort: 9090 }));
   const env = ['first', '$(A) and second'].map((value) => ({ name: 'A', value }));
   const proxy = { name: 'proxy', image: 'proxy', restartPolicy: 'Always', ports, env };
+  await run(`echo '      initContainers: [${JSON.stringify(proxy)}]' >> ${SERVER}; muster render`);
+  edit('Istio and Linkerd', REFERENCE);
   const stored = await run(`
-    echo '      initContainers: [${JSON.stringify(proxy)}]' >> ${CLUSTER}/server.yaml
-    sed -i '/siblings/ { p; s/siblings/readers/p; s/readers/service-mesh/ }' ${CLUSTER}/kustomization.yaml
     ${BUILD} | kubectl create --dry-run=server --filename - --output 'jsonpath={.spec.template.spec.initContainers}'`);
   expect(JSON.parse(stored)).toMatchObject([{ name: 'muster', lifecycle: {} }, proxy]);
 });
 
 test('load balancer: the patch for AWS is valid, and reaches only the load balancer', async () => {
-  edit("The sidecar's load balancer", 'install/networking.md');
+  await renderSites();
+  edit("The sidecar's load balancer", NETWORKING);
   const classes = await run(`${BUILD} | kubectl create --dry-run=server -f - -o jsonpath={.spec.loadBalancerClass}`);
   expect(classes).toBe('service.k8s.aws/nlb');
 });
@@ -270,7 +303,7 @@ test('kubectl patch: it keeps repeated entries, and undoing it restores the work
     run(codeBlock(REFERENCE, heading, 'sh', containing).replaceAll('shop', 'undone'));
   const spec = async () => run('kubectl get deployment web --namespace undone --output jsonpath={.spec}');
   await repeatEntries();
-  await run(`kubectl create namespace undone; kubectl apply -n undone -f ${CLUSTER}/server.yaml`);
+  await run(`kubectl create namespace undone; kubectl apply -n undone -f ${SERVER}`);
   const before = await spec();
   expect(JSON.parse(before)).toMatchObject(REPEATING.spec);
   await follow('Use kubectl patch', 'objects.yaml');
@@ -286,48 +319,44 @@ test('kubectl patch: it keeps repeated entries, and undoing it restores the work
 });
 
 describe('the post-renderer', () => {
-  const file = `${CLUSTER}/kustomization.yaml`;
-  const render = `apps/web/muster/helm/run ${CLUSTER}`;
+  const script = `${SITE}/generated/muster/helm/run`;
+  const render = `${script} ${SITE}`;
   beforeEach(async () => {
-    write('values.yaml', 'deploymentLabels: { muster.internal/sidecar: "true" }');
-    await run(`sed -i '/^namespace:/d; s/^resources:/kind: Component/; /server.yaml/d' ${file}`);
+    write('values.yaml', '');
+    await renderForChart();
   });
 
   test.each(['helm3', 'helm4'])(
     '%s: forgetting it removes only the agent, and a rollback restores that',
     async (helm) => {
       const path = `PATH=$(${resolve('scripts/install/kubernetes.sh')} ${helm}):$PATH`;
-      const renderer = helm === 'helm3' ? 'apps/web/muster/helm/run' : 'muster';
+      const renderer = helm === 'helm3' ? script : 'muster';
       const follow = async (containing: string) => {
-        const block = codeBlock(OWN_FOLDER, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
-        const installed = block.replace('$(npm root --global)/muster-mesh', resolve('.'));
-        await run(`${path}\n${installed.replace('--post-renderer muster', `--post-renderer ${renderer}`)}`);
+        const block = codeBlock(HELM_PAGE, 'Plain Helm', 'sh', containing).replaceAll('shop', helm);
+        await run(`${path}\n${block.replace('--post-renderer muster', `--post-renderer ${renderer}`)}`);
       };
       const get = async (what: string, field: string) => run(`kubectl get -n ${helm} ${what} -o 'jsonpath={${field}}'`);
       const agent = async () => get('deployment/web', '..initContainers[*].name');
-      await run(`kubectl create namespace ${helm}; ln -sfn ${resolve('test/cluster/lab/proxy-chart')} web-chart`);
-      write('values.yaml', '');
-      await run(
-        'rm -r apps; export HOME=$PWD; muster init acme; muster invite prod-ap --host ap.test --output acme/prod-ap.yaml',
-      );
-      await follow('muster sidecar');
+      await checkout.prepare('prod-ap', helm);
+      await run(`ln -sfn ${resolve('test/cluster/lab/proxy-chart')} web-chart; muster init acme`);
+      checkout.set('sites.yaml', { namespace: helm, cluster: { serviceCheckUrl: 'http://127.0.0.1:4180/ready' } });
+      await follow('muster deploy');
       await follow('preflight');
       if (helm === 'helm4') await follow('plugin install');
       await follow('helm upgrade');
       expect(await agent()).toBe('muster');
-      const ids = await get(`--kustomize ${CLUSTER}`, '.items[*].metadata.uid');
+      const ids = await get(`--kustomize ${SITE}`, '.items[*].metadata.uid');
 
       await run(`${path}; helm upgrade web ./web-chart --namespace ${helm} --values values.yaml`);
       expect(await agent()).toBe('');
       await follow('rollback');
       expect(await agent()).toBe('muster');
-      expect(await get(`--kustomize ${CLUSTER}`, '.items[*].metadata.uid')).toBe(ids);
+      expect(await get(`--kustomize ${SITE}`, '.items[*].metadata.uid')).toBe(ids);
     },
   );
 
   test("it prints exactly the chart's objects, also with a label and a Secret from the folder", async () => {
-    edit('Select the workload', OWN_FOLDER);
-    await run(`echo 'secretGenerator: [{ name: cache, options: { disableNameSuffixHash: true } }]' >> ${file}`);
+    await run(`echo 'secretGenerator: [{ name: cache, options: { disableNameSuffixHash: true } }]' >> ${OWN_FILE}`);
     const [before, after] = [await objectsOf(UNLABELLED), await objectsOf(`${UNLABELLED} | ${render}`)];
     expect(after).toHaveLength(before.length);
     const changed = after.filter((object) => !before.some((each) => isDeepStrictEqual(each, object)));
@@ -339,9 +368,9 @@ describe('the post-renderer', () => {
     await repeatEntries();
     const stored = await run(`
       PATH=$(${resolve('scripts/install/kubernetes.sh')} helm3):$PATH
-      mkdir -p odd/templates; cp web-chart/Chart.yaml odd; cp ${CLUSTER}/server.yaml odd/templates
+      mkdir -p odd/templates; cp web-chart/Chart.yaml odd; cp ${SERVER} odd/templates
       helm install web ./odd --namespace odd --create-namespace >&2
-      helm upgrade web ./odd --namespace odd --post-renderer apps/web/muster/helm/run --post-renderer-args ${CLUSTER} >&2
+      helm upgrade web ./odd --namespace odd --post-renderer ${script} --post-renderer-args ${SITE} >&2
       kubectl get deployment web --namespace odd --output json`);
     expect(JSON.parse(stored)).toMatchObject(web());
     expect(JSON.parse(stored)).toMatchObject(REPEATING);
@@ -349,11 +378,11 @@ describe('the post-renderer', () => {
 
   test('Helm 4: it renders a repeated label, and a hook with the name of another object', async () => {
     const account = 'apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: web\n';
-    await run('cp -RL web-chart odd; helm plugin install apps/web/muster/helm');
+    await run('cp -RL web-chart odd; helm plugin install deploy/sidecar/helm');
     write('odd/templates/a-hook.yaml', `${account}  annotations: { helm.sh/hook: pre-install }`);
     write('odd/templates/account.yaml', `${account}  labels: { team: first, team: last }`);
     const objects = await objectsOf(
-      `helm template web ./odd -f values.yaml --post-renderer muster --post-renderer-args ${CLUSTER}`,
+      `helm template web ./odd -f values.yaml --post-renderer muster --post-renderer-args ${SITE}`,
     );
     expect(objects.filter(({ metadata }) => metadata.name === 'web')).toMatchObject([
       { kind: 'ServiceAccount', metadata: { labels: { team: 'last' } } },
@@ -364,7 +393,7 @@ describe('the post-renderer', () => {
   });
 
   test.each([
-    ['helm3', 'apps/web/muster/helm/run'],
+    ['helm3', script],
     // Server-side apply needs a name.
     ['helm4', 'muster --server-side=false'],
   ])('%s: hooks with generateName run, and the server gets the agent', async (helm, renderer) => {
@@ -372,13 +401,13 @@ describe('the post-renderer', () => {
     const annotations = { 'helm.sh/hook': 'pre-install', 'helm.sh/hook-delete-policy': 'hook-failed' };
     const metadata = { generateName: 'migrate-', annotations };
     const hook = stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { name: 'other' } });
-    await run('cp -RL web-chart odd; helm plugin install apps/web/muster/helm');
+    await run('cp -RL web-chart odd; helm plugin install deploy/sidecar/helm');
     write('odd/templates/a-hook.yaml', `${hook}---\n${hook}`);
     const created = await run(`
       PATH=$(${resolve('scripts/install/kubernetes.sh')} ${helm}):$PATH
       helm template web ./odd -f values.yaml | ${render} | muster preflight - >&2
       helm install web ./odd -f values.yaml --namespace hooks-${helm} --create-namespace \
-        --post-renderer ${renderer} --post-renderer-args ${CLUSTER} >&2
+        --post-renderer ${renderer} --post-renderer-args ${SITE} >&2
       kubectl get configmaps,deployments --namespace hooks-${helm} --output json`);
     const migration = { metadata: { name: expect.stringMatching(/^migrate-\w+$/) } };
     expect(JSON.parse(created)).toMatchObject({
@@ -392,11 +421,11 @@ describe('the post-renderer', () => {
   });
 
   test.each([
-    ['a namespace', `echo 'namespace: shop' >> ${file}`, 'remove namespace'],
-    ['a prefix', `echo 'namePrefix: eu-' >> ${file}`, 'remove namespace'],
-    ['a folder that is no component', `sed -i /^kind:/d ${file}`, "expected kind 'Component'"],
-    ['a missing kustomization', `rm ${file}`, 'does not exist'],
-    ['a chart without the label', 'echo > values.yaml', 'no workload got the agent'],
+    ['a namespace', `echo 'namespace: shop' >> ${OWN_FILE}`, 'remove namespace'],
+    ['a prefix', `echo 'namePrefix: eu-' >> ${OWN_FILE}`, 'remove namespace'],
+    ['a folder that is no component', `sed -i /^kind:/d ${OWN_FILE}`, "expected kind 'Component'"],
+    ['a missing kustomization', `rm ${OWN_FILE}`, 'does not exist'],
+    ['a chart without the workload', 'echo kind: StatefulSet > values.yaml', 'no workload got the agent'],
   ])('it refuses %s, and leaves no file behind', async (_what, mistake, message) => {
     const rendering = run(
       `${mistake}; mkdir tmp; ${UNLABELLED} -f values.yaml > chart.yaml; TMPDIR=$PWD/tmp ${render} < chart.yaml`,
@@ -407,17 +436,21 @@ describe('the post-renderer', () => {
 });
 
 test('Argo CD: Kustomize renders the chart, and adds the agent', async () => {
-  edit('Argo CD', OWN_FOLDER);
+  await renderForChart();
+  edit('Argo CD', HELM_PAGE);
   // Kustomize downloads no chart that it finds here.
-  await run(`mkdir -p ${CLUSTER}/charts/web-chart-1.0.0 && cp -RL web-chart ${CLUSTER}/charts/web-chart-1.0.0`);
+  const charts = 'argo/prod-ap/charts/web-chart-1.0.0';
+  await run(`mkdir -p ${charts} && cp -RL web-chart ${charts}`);
   const helm = `$(${resolve('scripts/install/kubernetes.sh')} helm3)/helm`;
-  expect(await withAgent(`${BUILD} --enable-helm --helm-command "${helm}"`)).toMatchObject([web()]);
+  const build = `kubectl kustomize argo/prod-ap --enable-helm --helm-command "${helm}"`;
+  expect(await withAgent(build)).toMatchObject([web()]);
 });
 
 test('patch.yaml works in a kustomization once it has a kind and a name', async () => {
   const head = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }\n';
   write('patch.yaml', `${head}${readFileSync('deploy/sidecar/patch.yaml', 'utf8').replace('registry.', 'own.')}`);
-  const resources = [`${CLUSTER}/server.yaml`, 'apps/web/muster/objects.yaml'];
+  await run('cp deploy/sidecar/objects.yaml .');
+  const resources = [SERVER, 'objects.yaml'];
   write('kustomization.yaml', stringify({ resources, patches: [{ path: 'patch.yaml' }] }));
   expect(await withAgent('kubectl kustomize')).toMatchObject([web()]);
 });

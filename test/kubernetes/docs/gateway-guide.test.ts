@@ -1,10 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import { OWN_FOLDER } from '../../cluster/lab/manual.ts';
-import { editSettings } from '../../cluster/lab/settings.ts';
+import { codeBlock } from '../../cluster/lab/manual.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
@@ -15,6 +14,7 @@ import { writeCertificate } from '../../helpers/platform/certificates.ts';
 import { MetricsText } from '../../helpers/platform/metrics-text.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { GATEWAY, type GatewayNetwork, OUTSIDE, podAddress, startGatewayNetwork } from '../lab/gateway-network.ts';
+import { GuideCheckout } from '../lab/guide-checkout.ts';
 import { GuidePage } from '../lab/guide-page.ts';
 
 // The steps follow docs/install/networking.md, with the real Traefik and API server. Each cluster is a namespace, the
@@ -37,35 +37,37 @@ interface Service {
 
 const guide = new GuidePage(PAGE);
 const step = procedure();
-const folder = mkdtempSync(join(tmpdir(), 'muster-gateway-'));
+const networkFolder = mkdtempDisposableSync(join(tmpdir(), 'muster-gateway-'));
 const agents = new Agents();
 const programs: ChildProcess[] = [];
 /** All pods so far. The index gives the address. */
 const pods: { readonly id: Member; agent?: AgentProcess }[] = [];
 let network: GatewayNetwork;
 let server: ApiServer;
+let checkout: GuideCheckout;
 let traefikLog = (): string => '';
 
-const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
+const run = async (script: string) => checkout.run(script);
 const example = (name: string) => readFileSync(`examples/gateway/${name}.yaml`, 'utf8');
 const curl = async (args: string) =>
   run(`${network.inside.join(' ')} curl --silent --noproxy '*' --max-time 30 ${args}`);
 const running = (...ids: readonly Member[]) =>
   pods.flatMap(({ id, agent }) => (ids.includes(id) && agent?.isRunning === true ? [agent] : []));
 
-async function run(script: string): Promise<string> {
-  const prelude = `cd ${folder}; muster() { HOME=$PWD ${resolve('dist/src/cli/main.js')} "$@"; }`;
-  return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${script}`)).stdout;
+/** The commands that follow a change of sites.yaml. */
+function deployment(id: Member): string {
+  const commands = codeBlock('operate/everyday.md', 'Change labels and other settings', 'sh', 'muster deploy');
+  return `NS=${NAMESPACES[id]}\n${commands.replace('prod-ap', id)}`;
 }
 
 async function apply(manifests: string): Promise<void> {
-  write('applied.yaml', manifests);
+  checkout.write('applied.yaml', manifests);
   await run('kubectl apply --filename applied.yaml');
 }
 
 /** @returns a function that gives the output so far */
 function startInside(...command: readonly string[]): () => string {
-  const env = { PATH: process.env['PATH'], KUBECONFIG: join(folder, 'kubeconfig') };
+  const env = { PATH: process.env['PATH'], KUBECONFIG: join(checkout.folder, 'kubeconfig') };
   const child = spawn('setpriv', ['--pdeathsig=KILL', ...network.inside, ...command], { env });
   programs.push(child);
   let output = '';
@@ -102,7 +104,11 @@ async function publishEndpoints(member: Member): Promise<void> {
 }
 
 function optionsOf(id: string) {
-  const env = { HOME: folder, MUSTER_CONFIG: join(folder, `acme/${id}.yaml`), MUSTER_HAS_AUTH_SERVER: 'false' };
+  const env = {
+    HOME: checkout.folder,
+    MUSTER_CONFIG: join(checkout.folder, `acme/${id}.yaml`),
+    MUSTER_HAS_AUTH_SERVER: 'false',
+  };
   return { inside: network.inside, env: { ...env, MUSTER_REPLICATED: String(id !== 'relay-ap') } };
 }
 
@@ -110,7 +116,7 @@ async function startPod(id: Member): Promise<AgentProcess> {
   const pod: (typeof pods)[number] = { id };
   const address = podAddress(pods.push(pod));
   await publishEndpoints(id);
-  const readers = ['--http-readers-bind', `${address}:7981`, '--http-readers-dir', join(folder, 'readers')];
+  const readers = ['--http-readers-bind', `${address}:7981`, '--http-readers-dir', join(checkout.folder, 'readers')];
   // A busy machine must not cause a suspicion. A connection that the gateway closes still fails at once.
   const flags = ['--gossip-bind', `${address}:7946`, '--rpc-timeout', '5s', ...readers];
   pod.agent = agents.add(new AgentProcess(id, flags, optionsOf(id)));
@@ -146,8 +152,9 @@ async function untilStatus(status: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  network = await startGatewayNetwork(folder, NAMES);
+  network = await startGatewayNetwork(networkFolder.path, NAMES);
   server = await ApiServer.start(OUTSIDE);
+  checkout = new GuideCheckout(server);
 });
 
 afterEach(({ task }) => {
@@ -159,17 +166,17 @@ afterAll(async () => {
   await agents.dispose();
   await server.stop();
   network.stop();
-  rmSync(folder, { recursive: true });
+  checkout[Symbol.dispose]();
+  networkFolder.remove();
 });
 
 step('gateway: Traefik accepts the listeners', async () => {
-  await writeCertificate(folder, 'gateway');
+  await writeCertificate(checkout.folder, 'gateway');
   await run(`
-    ln -s ${resolve('deploy')} .
     ln -s "$KUBECONFIG" kubeconfig
     mkdir readers && echo ${TOKEN} >readers/token
     kubectl apply --server-side --filename "$(${resolve('scripts/install/gateway-api.sh')})"
-    for name in gateway shop shop-eu; do kubectl create namespace $name; done
+    kubectl create namespace gateway
     kubectl create secret tls wildcard-tls --namespace gateway --cert tls.crt --key tls.key
     kubectl wait crd --all --for condition=Established`);
   await apply(`
@@ -192,23 +199,17 @@ ${example('port-443').replace('name: shop', '$&-eu').replaceAll(/^/gm, '    ')}`
   await run('kubectl wait gateway/main --namespace gateway --for condition=Programmed --timeout 2m');
 });
 
-step('gateway: the component also removes a load balancer that exists', async () => {
-  await run(`
-    muster init acme
-    muster invite prod-ap --host muster.ap.example.com --output acme/prod-ap.yaml
-    kubectl create secret generic muster-agent --namespace shop --from-file=muster.yaml=acme/prod-ap.yaml
-    mkdir -p apps/web/prod-ap
-    cp -R deploy/sidecar/. apps/web/muster
-    cp deploy/sidecar/sample-server.yaml apps/web/prod-ap/server.yaml`);
-  write(
-    'apps/web/prod-ap/kustomization.yaml',
-    'namespace: shop\nresources: [server.yaml]\ncomponents: [../muster, ../muster/siblings]\n',
-  );
-  const deploy = `kubectl apply --kustomize apps/web/prod-ap >&2
+step('gateway: the key also removes a load balancer that exists', async () => {
+  checkout.writeSites();
+  for (const id of ['prod-ap', 'prod-eu'] as const) {
+    await checkout.prepare(id, NAMESPACES[id]);
+    await run(`kubectl apply --namespace ${NAMESPACES[id]} --kustomize base/web`);
+  }
+  await run('muster init acme');
+  const deploy = `{ ${deployment('prod-ap')} } >&2
     kubectl get service muster-agent --namespace shop --output 'jsonpath={.spec.type} {.spec.publishNotReadyAddresses}'`;
   expect(await run(deploy)).toBe('LoadBalancer true');
-  editSettings({ folder, write }, OWN_FOLDER, HEADING);
-  await run('kubectl kustomize apps/web/prod-ap | muster preflight -');
+  checkout.edit(PAGE, HEADING);
   expect(await run(deploy)).toBe('ClusterIP true');
 });
 
@@ -218,7 +219,7 @@ step('gateway: doctor names the missing route in the cluster at fault, until the
   await untilDoctor('prod-ap', 'the warning begins', (output) =>
     /^warning +own address +muster\.ap\.example\.com:7946 .*no route for this name/m.test(output),
   );
-  await run('kubectl apply --kustomize apps/web/prod-ap');
+  await run(deployment('prod-ap'));
   await untilDoctor(
     'prod-ap',
     'the warning ends',
@@ -226,12 +227,12 @@ step('gateway: doctor names the missing route in the cluster at fault, until the
   );
 });
 
-step('gateway: a generated route on port 443 and the documented one on port 7946 form a mesh', async () => {
-  await run(`
-    ${guide.block('Share port 443 with HTTPS')}
-    muster sidecar acme/prod-eu.yaml --workload deploy/sidecar/sample-server.yaml --namespace shop-eu --image own.example.com/muster \
-      --service-url https://shop.eu.example.com --gateway gateway/main --output apps/web/prod-eu
-    kubectl apply --kustomize apps/web/prod-eu`);
+step('gateway: a route on port 443 and one on port 7946 form a mesh', async () => {
+  const heading = 'Share port 443 with HTTPS';
+  checkout.edit(PAGE, HEADING, (block) => block.replace('prod-ap', 'prod-eu'));
+  const host = guide.inline(heading, 'host: ').replace('host: ', '');
+  checkout.set('sites.yaml', { sites: { 'prod-eu': { namespace: NAMESPACES['prod-eu'], host } } });
+  await run(`${guide.block(heading)}\n${deployment('prod-eu')}`);
   for (const id of ['prod-eu', 'prod-ap', 'prod-eu'] as const) await startPod(id);
   await untilFormed('prod-ap', 'prod-eu');
   await untilDoctor('prod-ap', 'both routes work', (output) =>
@@ -281,8 +282,6 @@ step(
 );
 
 step('gateway: the HTTPRoute serves the page and a watch, on the same port as gossip', async () => {
-  await run('kubectl apply --namespace shop --filename deploy/sidecar/readers/service.yaml');
-  await publishEndpoints('prod-ap');
   await apply(example('page'));
   const url = 'https://clusters.example.com';
   const token = `Authorization: Bearer ${TOKEN}`;
