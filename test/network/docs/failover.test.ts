@@ -21,6 +21,8 @@ import { Visitor } from '../lab/visitor.ts';
 // examples/failover runs at the standby `eu`, with the commands of its Deployment and the settings of its guide.
 
 const CHECK_PATH = '/jwks';
+/** The proxy follows the order of its agent. */
+const PREFER = 'role=primary,role=standby';
 const PROXY_PORT = 8000;
 const WITHOUT_DNS_MS = 60_000;
 
@@ -82,7 +84,10 @@ async function startSite(id: string, host: Host, role: string, flags: readonly s
 
   const urls = { serviceUrl: `https://${name}`, serviceCheckUrl: `http://${address}${CHECK_PATH}` };
   const override = (changes: object) =>
-    write(`${id}.yaml`, JSON.stringify({ cluster: { labels: { env: 'prod', role }, ...urls, ...changes } }));
+    write(
+      `${id}.yaml`,
+      JSON.stringify({ cluster: { labels: { env: 'prod', role }, prefer: PREFER, ...urls, ...changes } }),
+    );
   override({});
   const own = [`--overrides-file=${join(folder, `${id}.yaml`)}`, `--join=${lab.host(1).gossip}`, ...flags];
   return { host, server, override, agent: await lab.startUnwatched({ ...host, name: id }, own, withLabDns()) };
@@ -172,7 +177,7 @@ describe.each(haproxyVersions('docs/use/failover-proxy.md'))('haproxy %s', (vers
     writeFileSync(join(tokens, 'failover'), `${'token'.repeat(8)}\n`);
     [ap, eu] = await Promise.all([
       startSite('ap', lab.host(0), 'primary'),
-      startSite('eu', lab.host(1), 'second', ['--http-readers-bind=127.0.0.1:7981', `--http-readers-dir=${tokens}`]),
+      startSite('eu', lab.host(1), 'standby', ['--http-readers-bind=127.0.0.1:7981', `--http-readers-dir=${tokens}`]),
     ]);
     startProxy(path);
   });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
+import { codeBlock } from '../../cluster/lab/manual.ts';
 import { startPipe } from '../../helpers/docs/slack.ts';
 import { healthy, PATIENTLY, untilShown, watchAlarms } from '../lab/alarms.ts';
-import { beginMaintenance, changeLabels, MAINTENANCE, movePrimary, PAGE } from '../lab/everyday-tasks.ts';
+import { beginMaintenance, changeLabels, endMaintenance, movePrimary, PAGE } from '../lab/everyday-tasks.ts';
 import { invitedSites } from '../lab/invited-sites.ts';
 
 // planned-removal.test.ts has the later tasks of the same page, so that the two files wait at once.
@@ -18,7 +18,7 @@ test('planned work by the manual raises no false alarm', async (context) => {
   await ap.rollOut();
   await endStep('a rollout', three);
 
-  await changeLabels(sites, us, 'prod-us', { role: 'second', tier: 'gold' });
+  await changeLabels(sites, us, 'prod-us', { role: 'standby', tier: 'gold' });
   await endStep('a changed label', three);
 
   await movePrimary(sites);
@@ -34,8 +34,7 @@ test('planned work by the manual raises no false alarm', async (context) => {
   await expect
     .poll(async () => (await ap.pod.exec(['doctor'])).stdout, PATIENTLY)
     .toMatch(/^ok +service +is in maint/m);
-  ap.edit({ serviceMaintenance: undefined });
-  await follow(ap, codeBlock(OWN_FOLDER, MAINTENANCE, 'sh', 'kubectl apply'));
+  await endMaintenance(sites, ap, 'prod-ap');
   await endStep('the end of the maintenance', three);
   expect(messages).toEqual([]);
 });

@@ -1,14 +1,13 @@
 /** The tasks of docs/operate/everyday.md, for the sites of invited-sites.ts. */
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { parse } from 'yaml';
-import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
+import { codeBlock } from '../../cluster/lab/manual.ts';
 import { PATIENTLY, untilShown } from './alarms.ts';
 import type { InvitedSites } from './invited-sites.ts';
 import type { SidecarWorkload } from './sidecar-workload.ts';
 
 export const PAGE = 'operate/everyday.md';
-export const MAINTENANCE = 'Take a cluster out for maintenance';
+const MAINTENANCE = 'Take a cluster out for maintenance';
 
 /** Returns the text below a heading of the page. */
 export function sectionOf(heading: string): string {
@@ -19,14 +18,19 @@ export function sectionOf(heading: string): string {
   );
 }
 
+async function deploy(sites: InvitedSites, site: SidecarWorkload, id: string): Promise<void> {
+  const commands = codeBlock(PAGE, 'Change labels and other settings', 'sh', 'muster deploy');
+  await sites.follow(site, commands.replace('prod-ap', id));
+}
+
 export async function changeLabels(
   sites: InvitedSites,
   site: SidecarWorkload,
   id: string,
   labels: object,
 ): Promise<void> {
-  site.edit({ labels });
-  site.apply();
+  sites.files.set('sites.yaml', { sites: { [id]: { cluster: { labels } } } });
+  await deploy(sites, site, id);
   await untilShown(sites, id, { state: { labels } });
 }
 
@@ -39,11 +43,15 @@ export async function movePrimary(sites: InvitedSites): Promise<void> {
   }
 }
 
+/** Begins the kind of maintenance that stands in `sites.yaml`. */
 export async function beginMaintenance(sites: InvitedSites, site: SidecarWorkload, id: string): Promise<void> {
-  const { cluster } = parse(codeBlock(OWN_FOLDER, MAINTENANCE, 'yaml')) as { cluster: { serviceMaintenance: string } };
-  const { serviceMaintenance } = cluster;
-  site.edit({ serviceMaintenance });
-  await sites.follow(site, codeBlock(OWN_FOLDER, MAINTENANCE, 'sh', 'kubectl apply'));
+  sites.files.edit(PAGE, MAINTENANCE, (block) => block.replace('prod-ap', id));
+  await deploy(sites, site, id);
   const describe = codeBlock(PAGE, MAINTENANCE, 'sh', 'muster describe').replace('prod-ap', id);
-  await expect.poll(async () => sites.follow(site, describe), PATIENTLY).toContain(serviceMaintenance);
+  await expect.poll(async () => sites.follow(site, describe), PATIENTLY).toContain('database upgrade');
+}
+
+export async function endMaintenance(sites: InvitedSites, site: SidecarWorkload, id: string): Promise<void> {
+  sites.files.write('sites.yaml', sites.files.read('sites.yaml').replace(/^ +serviceMaintenance: .*\n/m, ''));
+  await deploy(sites, site, id);
 }

@@ -106,7 +106,8 @@ export class KeycloakSites {
   /** Replaces the overrides of a site's agent by the guide's, with these additions. */
   override(site: Host, additions: object = {}): void {
     const cluster = {
-      labels: { env: 'prod', role: site === this.primary ? 'primary' : 'second' },
+      labels: { env: 'prod', role: site === this.primary ? 'primary' : 'standby' },
+      prefer: 'role=primary,role=standby',
       serviceUrl: `https://shop.${site.name}.example.com`,
       serviceCheckUrl: fromGuide(/`serviceCheckUrl: (.+?)`/),
       ...additions,

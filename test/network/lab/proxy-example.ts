@@ -1,9 +1,10 @@
-import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { promisify } from 'node:util';
-import { parseAllDocuments } from 'yaml';
-import { codeBlock, OWN_FOLDER } from '../../cluster/lab/manual.ts';
+import { parseEnv, promisify } from 'node:util';
+import { parse, parseAllDocuments } from 'yaml';
+import { GuideFolder, pathWithKubectl } from '../../helpers/docs/guide-folder.ts';
 
 interface Container {
   readonly image: string;
@@ -27,10 +28,25 @@ export async function pathWithHaproxy(version: string): Promise<string> {
   return `${stdout.trim()}:${process.env['PATH']}`;
 }
 
-/** The containers of examples/failover, each with its own variables and the settings of a hand-made copy. */
+/** The variables that `muster render` gives the proxy of the guide, for an agent on the same host. */
+function renderedSettings(): NodeJS.Dict<string> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'muster-proxy-'));
+  const files = new GuideFolder(folder.path);
+  files.writeSites();
+  files.edit('use/failover-proxy.md', 'Run the proxy');
+  const env = { HOME: folder.path, PATH: pathWithKubectl() };
+  execFileSync(process.execPath, [resolve('dist/src/cli/main.js'), 'render'], { cwd: folder.path, env, stdio: 'pipe' });
+  const { configMapGenerator } = parse(files.read('sites/prod-eu/extras/generated/kustomization.yaml')) as {
+    configMapGenerator: [{ literals: string[] }];
+  };
+  return parseEnv(configMapGenerator[0].literals.join('\n').replace('muster-readers', '127.0.0.1'));
+}
+
+let settings: NodeJS.Dict<string> | undefined;
+
+/** The containers of examples/failover, each with its own variables and the settings of the guide. */
 export function failoverContainers() {
-  const block = codeBlock(OWN_FOLDER, 'Run the proxy', 'yaml').replace('muster-readers', '127.0.0.1');
-  const settings = [...block.matchAll(/- (\w+)=(.*)/g)].map(([, name = '', value = '']) => ({ name, value }));
+  settings ??= renderedSettings();
   const example = resolve('examples/failover');
   const manifest = readFileSync(join(example, 'proxy.yaml'), 'utf8').replaceAll('/etc/failover', example);
   const deployment = parseAllDocuments(manifest)[0]?.toJS() as {
@@ -40,6 +56,6 @@ export function failoverContainers() {
     image,
     command,
     readyPath: readinessProbe?.httpGet.path,
-    variables: Object.fromEntries([...settings, ...env].map(({ name, value }) => [name, value])),
+    variables: { ...settings, ...Object.fromEntries(env.map(({ name, value }) => [name, value])) },
   }));
 }

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'vitest';
-import { parse, stringify } from 'yaml';
+import { parse, parseDocument } from 'yaml';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS, START_MS } from '../../helpers/general/patience.ts';
 import { endProcess, exitOf, type Finished, runMuster, startMuster } from '../../helpers/general/program.ts';
@@ -14,7 +14,7 @@ import { Balancer } from '../../helpers/transport/balancer.ts';
 import type { Lab } from './lab.ts';
 import { keepUp } from './lengths.ts';
 import { GOSSIP_PORT, type Host } from './network.ts';
-import { PUBLIC_PATH, startNginx } from './nginx-ingress.ts';
+import { startNginx } from './nginx-ingress.ts';
 import { serveStateSecret } from './state-secret.ts';
 
 const REPLICAS = 2;
@@ -82,7 +82,6 @@ export class SidecarWorkload {
   #podCount = 0;
   #folder = '';
   #stateVariables: Readonly<Record<string, string>> = {};
-  #overrides: object = {};
   #gossipPort = '';
 
   private constructor(lab: Lab, context: TestContext, options: WorkloadOptions) {
@@ -114,13 +113,12 @@ export class SidecarWorkload {
     return this.#gossipPort;
   }
 
-  /** Changes keys of `overrides.yaml` in the working copy. A key that is undefined is deleted. */
-  edit(changes: object): void {
-    this.#overrides = { ...this.#overrides, ...changes };
-  }
-
-  apply(): void {
-    this.#mount('overrides.yaml', stringify({ cluster: this.#overrides }));
+  /** Has the effect of `muster deploy` on an installed site, given the overrides that `muster render` has written. */
+  deploy(overrides: string): void {
+    const document = parseDocument(overrides);
+    // Here the server of each pod has its own address, which the agent gets as a variable.
+    document.deleteIn(['cluster', 'serviceCheckUrl']);
+    this.#mount('overrides.yaml', document.toString());
   }
 
   installInvitation(file: string): void {
@@ -151,7 +149,6 @@ export class SidecarWorkload {
     const [, args] = /^kubectl exec .* -- muster (.*)$/.exec(command) ?? [];
     if (args !== undefined) return (await this.pod.exec(args.split(' '))).stdout;
     if (file !== undefined) this.installInvitation(file);
-    else if (command.startsWith('kubectl apply --kustomize ')) this.apply();
     else if (command.startsWith('kubectl rollout restart deployment/web ')) await this.rollOut();
     else if (/^kubectl scale deployment\/web .* --replicas 0$/.test(command)) await this.scaleToZero();
     else if (/^kubectl delete .* service,secret muster-agent /.test(command)) this.#gossip.close();
@@ -169,7 +166,6 @@ export class SidecarWorkload {
     this.#stateVariables = (await serveStateSecret(this.#lab, this.#context)).env;
     this.#gossipPort = (await this.#gossip.listen(network.observer)).replace(/.*:/, '');
     await startNginx(this.#lab, this.#context, { host, name, upstream: await this.#service.listen(network.observer) });
-    this.edit({ serviceUrl: `https://${name}`, servicePublicCheck: PUBLIC_PATH });
   }
 
   #mount(name: string, content: string): void {
