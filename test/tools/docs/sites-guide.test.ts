@@ -1,12 +1,13 @@
 // @module-tag long
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { codeBlock, commandsOf } from '../../cluster/lab/manual.ts';
-import { editSettings, mergeBlock } from '../../cluster/lab/settings.ts';
+import { mergeBlock } from '../../cluster/lab/settings.ts';
+import { GuideFolder } from '../../helpers/docs/guide-folder.ts';
 
 // The manual's changes to sites.yaml and to a site's folder, as far as they need no cluster. Each test starts from the
 // files of the sidecar guide. test/cluster/docs/sidecar-guide.test.ts deploys them.
@@ -18,7 +19,6 @@ const NETWORKING = 'install/networking.md';
 const HELM = 'install/helm-flux-argo.md';
 const PROXY = 'use/failover-proxy.md';
 const EVERYDAY = 'operate/everyday.md';
-const OWN_FOLDERS = 'install/own-folders.md';
 const SITE = 'sites/prod-ap';
 
 interface Manifest {
@@ -26,17 +26,16 @@ interface Manifest {
   readonly metadata: { readonly name: string; readonly namespace?: string };
 }
 
-let folder: string;
+let files: GuideFolder;
 
 function run(script: string): string {
   const prelude = `muster() { "${process.execPath}" "${resolve('dist/src/cli/main.js')}" "$@"; }`;
-  const env = { PATH: process.env['PATH'], HOME: folder };
+  const env = { PATH: process.env['PATH'], HOME: files.folder };
   const args = ['-euo', 'pipefail', '-c', `${prelude}\n${script}`];
-  return execFileSync('bash', args, { cwd: folder, env, encoding: 'utf8', stdio: 'pipe' });
+  return execFileSync('bash', args, { cwd: files.folder, env, encoding: 'utf8', stdio: 'pipe' });
 }
 
-const write = (name: string, content: string | Buffer) => writeFileSync(join(folder, name), content);
-const edit = (page: string, heading: string) => editSettings({ folder, write }, page, heading);
+const edit = (page: string, heading: string) => files.edit(page, heading);
 const built = (path = SITE) => run(`muster render >&2; kubectl kustomize ${path}`);
 const objectsOf = (text: string) => parseAllDocuments(text).map((each) => each.toJS() as Manifest);
 
@@ -47,12 +46,11 @@ function useChart(): void {
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'muster-sites-guide-'));
-  edit(GUIDE, PREPARE);
-  edit(GUIDE, 'Add the agent');
-  run(`cp ${resolve('deploy/sidecar/sample-server.yaml')} base/web/server.yaml; muster render`);
+  files = new GuideFolder(mkdtempSync(join(tmpdir(), 'muster-sites-guide-')));
+  files.writeSites();
+  run('muster render');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(files.folder, { recursive: true }));
 
 test.each([
   [EVERYDAY, 'Change labels and other settings', SITE, 'MUSTER_DEAD_RETENTION'],
@@ -94,7 +92,7 @@ test('a second server gets the agent in its own namespace', () => {
 test("cert-manager: the example's objects get the site's namespace", () => {
   run(`cp ${resolve('examples/cert-manager')}/{certificate,muster}.yaml ${SITE}; echo CA > ${SITE}/ca.crt`);
   const entries = readFileSync('examples/cert-manager/kustomization.yaml', 'utf8');
-  mergeBlock({ folder, write }, `# ${SITE}/kustomization.yaml\n${entries}`);
+  mergeBlock(files, `# ${SITE}/kustomization.yaml\n${entries}`);
   const objects = objectsOf(built());
   expect(objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toContain('Secret muster-agent');
   expect(objects.filter(({ metadata }) => metadata.namespace !== 'shop')).toEqual([]);
@@ -113,7 +111,7 @@ const selectorsOf = (text: string) => text.match(/^ {2}selector:\n(?: {4}.*\n)+/
 test('Flux: a HelmRelease gets the post-renderer, and with commonLabels the Services still select its pods', () => {
   useChart();
   const release = { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', metadata: { name: 'web' }, spec: {} };
-  write('base/web/server.yaml', stringify(release));
+  files.write('base/web/server.yaml', stringify(release));
   expect(built()).toMatch(/postRenderers[^]*muster-settings/);
   const before = selectorsOf(built());
   run(`echo 'commonLabels: { team: shop }' >> ${SITE}/kustomization.yaml`);
@@ -132,11 +130,11 @@ test('Argo CD: the folder that joins the chart and the site has the agent', () =
   expect(built(`argo/prod-ap --enable-helm --helm-command ${helm}/helm`)).toContain('name: muster-settings');
 });
 
-test("moving over: only the overrides' ConfigMap differs from the folder of muster sidecar", () => {
-  const commands = commandsOf(codeBlock(OWN_FOLDERS, 'Write a folder with muster sidecar', 'sh', 'invite'));
+test("moving over: only the overrides' ConfigMap differs from a folder that 0.14.0 wrote without sites.yaml", () => {
   run(`
-    muster init acme; cp base/web/server.yaml .; sed -i '/^readers:/d' sites.yaml
-    ${commands.filter((command) => command.startsWith('muster ')).join('\n')}`);
+    sed -i '/^readers:/d; s/own.example/registry.example/' sites.yaml
+    mkdir apps; cp -R ${resolve('test/released/2bb0e6b/kustomization')} apps/web
+    cp apps/web/prod-ap/server.yaml base/web; cp -R ${resolve('deploy/sidecar')} apps/web/muster`);
   const [moved, own] = [SITE, 'apps/web/prod-ap'].map((path) =>
     objectsOf(built(path)).filter(({ kind }) => kind !== 'ConfigMap'),
   );

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
+import { GuideFolder } from '../../helpers/docs/guide-folder.ts';
 import { startSupervised, untilMatch } from '../../helpers/node/supervised.ts';
 
 const IMAGE = 'registry.example.com/acme/muster';
@@ -72,20 +73,20 @@ describe('the files of a release', () => {
     const env = { HOME: home, PATH: `${join(folder, EXECUTABLE)}:${tools}:${process.env['PATH']}` };
     const shell = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: home, encoding: 'utf8', env });
     const [build, component] = [resolve('dist'), resolve('deploy/sidecar')];
-    shell(`
-      muster init acme
-      muster invite ap --host ap.example.com --output ap.yaml
-      muster sidecar ap.yaml --workload '${component}/sample-server.yaml' --service-url https://shop.example.com \\
-        --image ${IMAGE} --output apps/ap`);
+    const files = new GuideFolder(home);
+    files.writeSites();
+    files.edit('install/helm-flux-argo.md', "Name the chart's workload");
+    shell("sed -i '/^workload:/d' sites.yaml; muster render");
 
     const programsIn = (path: string): string => shell(`cd ${path} && find . -type f -perm -u+x | sort`);
     expect(programsIn(`'${build}'`)).toContain('./deploy/sidecar/helm/run\n');
     expect(programsIn('.cache/muster/*/dist')).toBe(programsIn(`'${build}'`));
     // docs/install/own-folders.md has users of the executable copy the component from the checkout.
-    expect(shell(`diff -r apps/muster '${component}'`)).toBe('');
+    expect(shell(`diff -r .cache/muster/*/dist/deploy/sidecar '${component}'`)).toBe('');
 
-    writeFileSync(join(home, 'kustomization.yaml'), 'kind: Component\ncomponents: [apps/muster]');
-    expect(shell('apps/muster/helm/run . < apps/muster/sample-server.yaml')).toContain(`/muster:${version}`);
+    expect(shell('sites/prod-ap/generated/muster/helm/run sites/prod-ap < base/web/server.yaml')).toContain(
+      `/muster:${version}`,
+    );
   });
 
   test('the executable supervises its agent', async (context) => {
