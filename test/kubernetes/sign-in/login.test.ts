@@ -219,13 +219,13 @@ test('a browser shows all clusters at the address of an auth server, and uses th
   await shown.page.getByText('default/cart ImagePullBackOff').waitFor();
   await clusters[1]?.api.run('kubectl', 'delete', 'pod', 'cart', '--namespace=default', '--force');
   await shown.page.getByText('No pod has a problem. The role view may not list nodes.').waitFor();
-  expect(shown.complaints).toEqual([]);
+  expect(shown.complaints.splice(0)).toEqual([]);
   await shown.page.getByRole('button', { name: 'Log out' }).click();
   await shown.page.getByRole('link', { name: 'Log in with 127.0.0.1' }).waitFor();
   await shown.keep('auth-server-login');
   // The logout cuts the watches of the page, which keeps sending requests while the logout waits for the clusters.
-  const complaints = shown.complaints.filter((text) => !/ERR_INCOMPLETE_CHUNKED_ENCODING|status of 40[13]/.test(text));
-  expect([...(await shown.findings()), ...complaints]).toEqual([]);
+  const sinceLogout = shown.complaints.filter((text) => !/ERR_INCOMPLETE_CHUNKED_ENCODING|status of 40[13]/.test(text));
+  expect([...(await shown.findings()), ...sinceLogout]).toEqual([]);
 });
 
 /** Creates a pod that cannot start. */
