@@ -1,6 +1,8 @@
 import { type NodeId, nodeId } from '../../src/base/brands.ts';
 import type { Host, NodeProcess } from '../engine/host.ts';
+import { COPY_URL } from '../engine/identity.ts';
 import type { World } from '../engine/world.ts';
+import type { Excuse } from '../pairs/excuses.ts';
 import { type CheckerFactory, Violation } from './checker.ts';
 import { detectionTime, History, isSteady, timeOf } from './history.ts';
 
@@ -30,6 +32,10 @@ interface Times {
   readonly listed: Map<string, number>;
   /** The URLs whose last failure or absence began soon after the one before it, until their hold has passed. */
   readonly flapping: Set<string>;
+  /** The URL with which each member was last listed. */
+  readonly urls: Map<string, string>;
+  /** The members whose entry has changed to or from the URL of a copy, until a hold after that would have passed. */
+  readonly swapped: Set<string>;
 }
 
 /**
@@ -39,6 +45,7 @@ interface Times {
 export const order: CheckerFactory = (world) => {
   const history = new History(world);
   const timesOf = new WeakMap<NodeProcess, Times>();
+  const excused = new Map<Excuse, number>();
 
   function sample(observer: Host, life: NodeProcess): Times {
     const times = timesOf.get(life) ?? {
@@ -49,6 +56,8 @@ export const order: CheckerFactory = (world) => {
       missing: new Map(),
       listed: new Map(),
       flapping: new Set(),
+      urls: new Map(),
+      swapped: new Set(),
     };
     timesOf.set(life, times);
     if (isInTouch(world, observer)) times.inTouch = world.now;
@@ -94,6 +103,11 @@ export const order: CheckerFactory = (world) => {
       if (listed.has(url)) times.listed.set(url, world.now);
       else noteOutage(times, 'missing', url);
     }
+    for (const [id, url] of life.reader?.services ?? []) {
+      const before = times.urls.get(id) ?? url;
+      if (before !== url && [before, url].includes(COPY_URL)) times.swapped.add(id);
+      times.urls.set(id, url);
+    }
   }
 
   function sampleAll(): void {
@@ -109,6 +123,7 @@ export const order: CheckerFactory = (world) => {
   return {
     invariant: 'order',
     demands: 0,
+    excused,
     onStep(step) {
       history.stepped(step);
       if (step.input.kind === 'start' && step.life.reader !== undefined) sampleAll();
@@ -132,13 +147,16 @@ export const order: CheckerFactory = (world) => {
           const backAt = Math.max(
             ...[times.failed, times.missing].map((at) => at.get(url) ?? Number.NEGATIVE_INFINITY),
           );
-          // The failures of a copy's URL count for its member too.
-          const mayBeHeld = times.flapping.has(url) || world.hostsOf(nodeId(id)).some(({ isCopy }) => isCopy);
-          const responds = [backAt + (mayBeHeld ? HOLD_MS : 0), observer.since].every(isLongAgo);
+          const responds = [backAt + (times.flapping.has(url) ? HOLD_MS : 0), observer.since].every(isLongAgo);
           if (responds) times.flapping.delete(url);
+          if (isLongAgo(backAt + HOLD_MS)) times.swapped.delete(id);
           // A copy lists the URL of its original as its own.
           const works = responds || (isOwn && observer.sidecar?.site === undefined && observer.serves);
-          if (works && ahead !== undefined) throw new Violation('order', world.now, name, id, `it is behind ${ahead}`);
+          if (works && ahead !== undefined) {
+            if (!times.swapped.has(id)) throw new Violation('order', world.now, name, id, `it is behind ${ahead}`);
+            excused.set('heldForCopy', (excused.get('heldForCopy') ?? 0) + 1);
+            continue;
+          }
           if (isOwn) ahead = 'the standby, although its URL responds';
           else if (isLongAgo(times.responded.get(url)) && isLost(observer, nodeId(id), times, follows)) {
             ahead = `${id}, which is lost`;

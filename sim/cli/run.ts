@@ -8,6 +8,7 @@ import { COLUMNS, EventLines } from '../run/event-lines.ts';
 import { excessOf } from '../run/plan.ts';
 import { type RunOutcome, runScenario, UnplayableError } from '../run/run.ts';
 import { loadScenario } from '../scenario/files.ts';
+import { excuseLines } from './excuse-lines.ts';
 import { BROKE, complain, FlagReader, type GivenFlags, notify, SUCCEEDED } from './flags.ts';
 import { lackOfMemory } from './memory.ts';
 import { progressBar } from './progress.ts';
@@ -95,11 +96,11 @@ function isBroken({ violations, failed }: RunOutcome): boolean {
 }
 
 /**
- * Describes a run: all expectations and results (`whole`) or only the failures, the hash of the trace, and after a
- * failure the command that repeats it.
+ * Describes a run: all expectations and results (`whole`) or only the failures, the excuses, the hash of the trace, and
+ * after a failure the command that repeats it.
  */
 export function describeOutcome(outcome: RunOutcome, whole: boolean, scenario: string): string {
-  const { nodes, seed, wire, violations, expectations, traceHash, data } = outcome;
+  const { nodes, seed, wire, violations, excused, expectations, traceHash, data } = outcome;
   const told = whole ? expectations : outcome.failed;
   const widest = Math.max(0, ...told.map(({ text }) => text.length));
   const broken = isBroken(outcome);
@@ -107,6 +108,7 @@ export function describeOutcome(outcome: RunOutcome, whole: boolean, scenario: s
   const lines = [
     `seed ${seed}: ${broken ? 'BROKEN' : 'ok'}, trace ${traceHash}, ${data.events} events in ${(data.durationMs / 1_000).toFixed(0)} s of virtual time`,
     ...violations.map((violation) => `  BROKEN  ${printable(violation)}`),
+    ...excuseLines(excused).map((line) => `  ${line}`),
     ...told.map(({ met, text, seen }) => `  ${met ? 'ok    ' : 'FAILED'}  ${text.padEnd(widest)}  ${printable(seen)}`),
     ...(broken ? [`  repeat: ${repeat}`] : []),
   ];

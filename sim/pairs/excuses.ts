@@ -1,7 +1,7 @@
 /**
- * The reasons for which a rule may be broken. Each is a thing that no agent can know, or a rare pair that is not worth
- * a special case in the product. A test checks that the page has the sentence that tells users so. An
- * excuse covers only what its sentence says, so another situation needs an excuse of its own.
+ * The reasons for which a rule of the pairs, or the invariant of a checker, may be broken. Each is a thing that no
+ * agent can know, or a rare pair that is not worth a special case in the product. A test checks that the page has the
+ * sentence that tells users so. An excuse covers only what its sentence says, so another situation needs its own.
  */
 export const EXCUSES = {
   standIn: {
@@ -84,6 +84,30 @@ export const EXCUSES = {
     page: 'docs/limits.md',
     says: 'A server that fails its check counts as failed, even if its users are served.',
   },
+  heldAfterTwoCauses: {
+    page: 'docs/limits.md',
+    says: 'One outage can count as two if a server seems to recover from another fault just before its failing check counts.',
+  },
+  heldAfterHiddenFault: {
+    page: 'docs/limits.md',
+    says: 'The same happens if a fault is hidden for a while, as when all other sites begin to return the 404 of a broken ingress too.',
+  },
+  heldForCopy: {
+    page: 'docs/limits.md',
+    says: 'A server can also be held back for the failures of a restored copy that has taken its place in the list.',
+  },
+  silenceAfterRefusal: {
+    page: 'docs/limits.md',
+    says: 'The memberlist can name an outdated cause for almost a minute if a broken URL first refuses the agents, as with 403, and then times out.',
+  },
+  storedFault: {
+    page: 'docs/limits.md',
+    says: 'A new pod can report a failure that is already over, because it starts with the faults that its cluster has stored. Its first requests correct that.',
+  },
+  limitedReturn: {
+    page: 'docs/limits.md',
+    says: "A site can show as failed for some seconds after a maintenance if its rate limit rejects the agents' requests with 503.",
+  },
   noNews: {
     page: 'docs/internals/services.md',
     says: 'Without gossip, an agent learns of no recovery and of no start or end of a maintenance.',
@@ -91,14 +115,6 @@ export const EXCUSES = {
   openQuestion: {
     page: 'docs/internals/services.md',
     says: "If a member's pods were just asking each other whether any server works, the answer never arrives, so the agent takes it for a no.",
-  },
-  storedFault: {
-    page: 'docs/internals/services.md',
-    says: 'A new pod takes over the faults that its cluster has stored, and may report one before its own requests have ended it.',
-  },
-  limitedReturn: {
-    page: 'docs/internals/services.md',
-    says: 'A rate limit that rejects requests with 503 can look like a failure for some seconds after a maintenance.',
   },
   startingReader: {
     page: 'docs/internals/services.md',

@@ -1,6 +1,6 @@
 import { InvariantError } from '../../src/base/invariant.ts';
 import { type Random, seededRandom } from '../../src/base/random.ts';
-import { type CheckerFactory, Violation } from '../checkers/checker.ts';
+import { type CheckerFactory, type Excused, excusedBy, Violation } from '../checkers/checker.ts';
 import { watch } from '../checkers/index.ts';
 import type { Role } from '../engine/host.ts';
 import { LAN, type LatencyModel, WAN, WORLD } from '../engine/latency.ts';
@@ -61,6 +61,7 @@ export interface RunOutcome {
    * Violated invariants of the protocol or of the code. The run ends with the first violation, so there is at most one.
    */
   readonly violations: readonly string[];
+  readonly excused: Excused;
   /** All expectations, or none after a violation, because the run did not reach its end. */
   readonly expectations: readonly ExpectationResult[];
   /** The expectations that were not met. */
@@ -127,6 +128,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunOutcome
     seed: options.seed,
     wire,
     violations,
+    excused: excusedBy(checkers),
     expectations,
     failed: expectations.filter(({ met }) => !met),
     traceHash: world.trace.hash,

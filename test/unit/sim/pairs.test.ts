@@ -121,6 +121,16 @@ describe('pairs of events', () => {
     expect(new Set(excuses)).toEqual(new Set(['neverWorked']));
   });
 
+  it.each([
+    ['heldAfterTwoCauses', '2x2p:sluggish@eu/near/root404@all', 1],
+    ['heldAfterHiddenFault', '2x2:routeGone@eu/inside/routeGone@us', 2],
+    ['silenceAfterRefusal', '2x2:gatedGateway@eu/inside/silent@eu', 2],
+  ])('the excuse %s is needed in %s with the seed %i', (excuse, name, seed) => {
+    const excuses = violationsOf(play(name, seed)).map((violation) => violation.excuse);
+    expect(excuses).toContain(excuse);
+    expect(excuses).not.toContain(undefined);
+  });
+
   it.each([500, 3_000])('a lost site and its return keep all rules with a gossip interval of %i ms', (intervalMs) => {
     expect(play('3x2:lost@eu', SEED, intervalMs)).not.toEqual(play('3x2:lost@eu', SEED));
     for (const name of ['2x2:lost@eu', '3x2:lost@eu', '2x2:lostCdn@eu'])

@@ -11,7 +11,9 @@ const onceFailed = readFileSync(new URL('once-failed.txt', import.meta.url), 'ut
 describe('cases that once failed', () => {
   for (const [, note, json = ''] of onceFailed.matchAll(/^# (.+)\n(.+)$/gm)) {
     it(`no longer fails: ${note}`, () => {
-      expect(runCase(parseCase(json)).failure).toBeUndefined();
+      const { failure, excused } = runCase(parseCase(json));
+      expect(failure).toBeUndefined();
+      expect(excused).toEqual(new Map());
     });
   }
 });

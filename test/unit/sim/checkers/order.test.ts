@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Checker } from '../../../../sim/checkers/checker.ts';
 import { order } from '../../../../sim/checkers/order.ts';
+import { COPY_URL } from '../../../../sim/engine/identity.ts';
 import { Reader } from '../../../../sim/engine/reader.ts';
 import { Stage } from '../../../helpers/sim/sim-stage.ts';
 
@@ -8,8 +9,8 @@ let stage: Stage;
 let checker: Checker;
 
 /** Lets the standby `n0` list these members for so many seconds. */
-function list(ids: readonly string[], seconds: number): void {
-  const services = new Map(ids.map((id) => [id, `https://${id}.example.com`]));
+function list(ids: readonly string[], seconds: number, urls: Readonly<Record<string, string>> = {}): void {
+  const services = new Map(ids.map((id) => [id, urls[id] ?? `https://${id}.example.com`]));
   stage.processOf('n0').reader = Object.create(Reader.prototype, { services: { value: services } });
   for (let passed = 0; passed < seconds; passed += 1) {
     stage.wait(1);
@@ -18,14 +19,17 @@ function list(ids: readonly string[], seconds: number): void {
   }
 }
 
+beforeEach(() => {
+  stage = new Stage(2);
+  checker = stage.checker(order);
+  for (const host of stage.world.hosts.values()) {
+    vi.spyOn(host, 'serves', 'get').mockReturnValue(true);
+    stage.world.ingress.add(host);
+  }
+});
+
 describe('order: the hold of a URL that has flapped', () => {
   beforeEach(() => {
-    stage = new Stage(2);
-    checker = stage.checker(order);
-    for (const host of stage.world.hosts.values()) {
-      vi.spyOn(host, 'serves', 'get').mockReturnValue(true);
-      stage.world.ingress.add(host);
-    }
     for (const firewall of ['drops', 'passes', 'drops'] as const) {
       stage.world.ingress.firewall = firewall;
       list(['n1', 'n0'], 3);
@@ -50,6 +54,26 @@ describe('order: the hold of a URL that has flapped', () => {
     list(['n1', 'n0'], 15);
     list(['n0'], 5);
     expect(() => list(['n0', 'n1'], 10)).not.toThrow();
+    expect(() => list(['n0', 'n1'], 1)).toThrow(/it is behind the standby/);
+  });
+});
+
+describe('order: the hold of a member that has a copy', () => {
+  beforeEach(() => {
+    stage.add('copy', 'n1').sidecar = { site: 'copy' };
+    list(['n1', 'n0'], 100);
+  });
+
+  it("is excused and counted for a minute after the copy's URL was listed", () => {
+    list(['n1', 'n0'], 5, { n1: COPY_URL });
+    list(['n0', 'n1'], 70);
+    expect(checker.excused).toEqual(new Map([['heldForCopy', 60]]));
+    expect(() => list(['n0', 'n1'], 1)).toThrow(/it is behind the standby/);
+  });
+
+  it("is not excused if the copy's URL was never listed", () => {
+    list(['n0'], 5);
+    list(['n0', 'n1'], 10);
     expect(() => list(['n0', 'n1'], 1)).toThrow(/it is behind the standby/);
   });
 });
