@@ -2,6 +2,7 @@ import { ok } from '../../base/result.ts';
 import { RECORD_MISSING, STALLED } from '../../memberlist/port/readiness.ts';
 import { authServerPresence } from '../../memberlist/verdict/auth-server.ts';
 import { portTitle, usesKubernetes } from '../../memberlist/verdict/features.ts';
+import { listingInJson } from '../../memberlist/verdict/listing.ts';
 import { agentText } from '../../memberlist/verdict/member-state.ts';
 import { policyStatusOf } from '../../memberlist/verdict/policy.ts';
 import { Relays, shownAddress } from '../../memberlist/verdict/relays.ts';
@@ -87,7 +88,8 @@ export function infoLines(info: NodeInfo, options: InfoTextOptions): string[] {
 
 export function ownServiceNote(info: NodeInfo): ServiceNote | undefined {
   const { state, service, serviceMaintenance: maintenance } = info;
-  return serviceNoteOf({ peerState: 'HEALTHY', state, service: service && { ...service, maintenance } });
+  const listing = listingInJson({ service });
+  return serviceNoteOf({ peerState: 'HEALTHY', listing, state, service: service && { ...service, maintenance } });
 }
 
 function outboundFacts({ id }: NodeInfo, relays: Relays, hasSignIn: boolean): readonly Fact[] {

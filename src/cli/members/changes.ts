@@ -3,6 +3,7 @@ import { describeChange, type ReportedField } from '../../memberlist/events/chan
 import { entryChanges } from '../../memberlist/events/field-changes.ts';
 import { accountFor, kindOfState } from '../../memberlist/events/journal.ts';
 import type { Narrator } from '../../memberlist/events/narrator.ts';
+import { isWorking } from '../../memberlist/verdict/listing.ts';
 import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { shownState } from '../../memberlist/verdict/member-state.ts';
 import { shownAddress } from '../../memberlist/verdict/relays.ts';
@@ -96,10 +97,10 @@ function sentencesOf(before: JudgedMember, after: JudgedMember, narrator: Narrat
  * Reports that a service has moved to the end of `/services`, or back. The agent's own request to a service URL causes
  * such a move, without changing the service's status.
  */
-function placeChanges({ service: was }: JudgedMember, { service: is }: JudgedMember): ReportedField[] {
-  if ((was?.responds === false) === (is?.responds === false)) return [];
-  if (is?.responds === false) return [{ field: 'place', to: 'last', cause: is.cause }];
-  return is?.status === 'READY' || is?.lastKnown === true ? [{ field: 'place' }] : [];
+function placeChanges(before: JudgedMember, { listing, service }: JudgedMember): ReportedField[] {
+  if ((before.listing === 'last') === (listing === 'last')) return [];
+  if (listing === 'last') return [{ field: 'place', to: 'last', cause: service?.cause }];
+  return isWorking(listing) ? [{ field: 'place' }] : [];
 }
 
 /** Returns the fields of a member that `--explain` compares, with the cause of each status. */

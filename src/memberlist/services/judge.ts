@@ -1,10 +1,11 @@
 /** Looks a member up in the table, and derives from its place all that readers get (docs/internals/services.md). */
 import { accountAfter, type Sight } from '../outages/account.ts';
 import type { Condition } from '../outages/timeline.ts';
+import { isListed, isWorking, type Listing } from '../verdict/listing.ts';
 import { isKept } from './contact.ts';
 import { type Course, holdAfter } from './hold.ts';
 import { blameAfter, isUnjudged } from './losses.ts';
-import { isWorking, type Placement, placeOf, type Standing } from './place.ts';
+import { PLACES, placeOf, type Standing } from './place.ts';
 import { mayBeOutdated } from './presence.ts';
 import type { Blame, Evidence, Row } from './row.ts';
 import type { Prober } from './urls/prober.ts';
@@ -13,16 +14,16 @@ import type { Viewpoint } from './viewpoint.ts';
 /** Returns a row with its new place, and with the listed URL, account and marks that follow from it. */
 export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, now: number): Row {
   const { row, member, isOffered, known } = evidence;
-  const placement = placeOf(standingOf(evidence, viewpoint, prober, now));
-  const { place, outage } = placement;
+  const { place, outage } = placeOf(standingOf(evidence, viewpoint, prober, now));
+  const { listing } = PLACES[place];
   const blame = blameAfter(evidence, viewpoint);
   const account = accountAfter(row, outage, sightOf(evidence, blame, viewpoint));
   const isUntested = known?.health.isUntested === true;
-  const works = isWorking(place) && !isUntested;
+  const works = isWorking(listing) && !isUntested;
   const hold = holdAfter(row.hold, works ? 'works' : courseOf(account.condition, evidence), now);
   const marks = {
-    ...listMarksOf(placement, evidence, prober),
-    ...(works && hold.state === 'held' && { heldBack: true }),
+    ...(listing !== 'out' && { listing }),
+    ...urlMarksOf(listing, evidence, prober),
     ...(isUnjudged(evidence, blame) && { isUnjudged: true }),
     ...(account.condition?.kind === 'failure' && !isUntested && { cause: account.cause }),
   };
@@ -33,7 +34,7 @@ export function judge(evidence: Evidence, viewpoint: Viewpoint, prober: Prober, 
     hold,
     place,
     listedUrl: place === 'out' ? undefined : member.decoded.serviceUrl,
-    hidesReady: mayBeOutdated(member, row.presence) || (isOffered && (place === 'out' || placement.isLastResort)),
+    hidesReady: mayBeOutdated(member, row.presence) || (isOffered && !isListed(listing)),
     marks: Object.keys(marks).length > 0 ? marks : undefined,
   };
 }
@@ -46,7 +47,8 @@ function standingOf(evidence: Evidence, { reachesNothing }: Viewpoint, prober: P
     member,
     isOffered,
     isLastKnown,
-    isOnProbation: known?.health.isUntested === true || holdAfter(row.hold, 'works', now).state === 'held',
+    isUntested: known?.health.isUntested === true,
+    isHeld: holdAfter(row.hold, 'works', now).state === 'held',
     warning: row.warning,
     fault: known?.health.fault?.reply,
     mayBeOutOfReach: known?.mayBeOutOfReach,
@@ -70,17 +72,16 @@ function sightOf(evidence: Evidence, blame: Blame, { status, isCutOff }: Viewpoi
   };
 }
 
-/** What all views say about the way in which `/services` has a member. */
-function listMarksOf({ place, isLastResort }: Placement, evidence: Evidence, prober: Prober): Row['marks'] {
+/** What all views say about the URL of a listed member. */
+function urlMarksOf(listing: Listing, evidence: Evidence, prober: Prober): Row['marks'] {
   const { isLastKnown, known } = evidence;
-  if (place === 'out') return undefined;
-  if (isLastResort) return { isLastResort };
-  const responds = isWorking(place) ? known?.responds : false;
+  if (!isListed(listing)) return undefined;
+  const responds = known?.responds;
   const mistake = looksMistaken(evidence, prober) && { neverWorked: true };
   // A member that is only last known may have been scaled down on purpose since, and its loss has its own alert.
-  if (isLastKnown) return { lastKnown: { responds }, ...mistake };
+  if (isLastKnown) return { lastKnown: true, responds, ...mistake };
   return {
-    ...(responds === false && { failsUrlTest: true }),
+    ...(responds === false && { responds }),
     ...(known?.failsAtGateway === true && { failsAtGateway: true }),
     ...mistake,
   };

@@ -1,5 +1,5 @@
+import { isWorking } from '../verdict/listing.ts';
 import type { JudgedMember } from '../verdict/member-facts.ts';
-import { mayServe } from '../verdict/service.ts';
 import { needsLastResort } from './usable-services.ts';
 
 /**
@@ -9,9 +9,9 @@ import { needsLastResort } from './usable-services.ts';
  * @param all the memberlist without filters
  */
 export function lastResortIds(all: readonly JudgedMember[]): readonly string[] {
-  const services = all.flatMap(({ service }) => (service?.url === undefined ? [] : [service]));
-  if (!needsLastResort(services, mayServe)) return [];
-  return all.filter(({ service }) => service?.lastResort === true).map(({ id }) => id);
+  const serving = all.filter(({ service }) => service?.url !== undefined);
+  if (!needsLastResort(serving, ({ listing }) => isWorking(listing))) return [];
+  return all.filter(({ listing }) => listing === 'lastResort').map(({ id }) => id);
 }
 
 /** Follows the names of the servers that clients get. */

@@ -18,15 +18,7 @@ import type { Viewpoint } from './viewpoint.ts';
  */
 export type Blame = 'member' | 'uplink' | 'unproven';
 
-type Mark =
-  | 'lastKnown'
-  | 'isLastResort'
-  | 'failsUrlTest'
-  | 'failsAtGateway'
-  | 'heldBack'
-  | 'neverWorked'
-  | 'isUnjudged'
-  | 'cause';
+type Mark = 'listing' | 'lastKnown' | 'responds' | 'failsAtGateway' | 'neverWorked' | 'isUnjudged' | 'cause';
 
 export interface Row extends Account {
   readonly record: SourceMember;

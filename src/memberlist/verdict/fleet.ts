@@ -1,5 +1,6 @@
 import { authServerPresence } from './auth-server.ts';
 import { linkProblem, missingLinks, ownLinks, pathOf } from './links.ts';
+import { CATEGORY_OF_LISTING } from './listing.ts';
 import type { JudgedMember, MemberFacts } from './member-facts.ts';
 import { policyProblem, policyVerdict } from './policy.ts';
 import {
@@ -15,7 +16,7 @@ import {
   signInProblem,
 } from './problems.ts';
 import { Relays, TRAFFICS } from './relays.ts';
-import { hasWarning, isDownForMaintenance, type ServiceNote, serviceNoteOf } from './service.ts';
+import { isDownForMaintenance, type ServiceNote, serviceNoteOf } from './service.ts';
 import type { Category, Health, Problem, Verdict } from './verdict.ts';
 
 /** Judges the members of a memberlist. A verdict depends on the member, the time, the local member and the relays. */
@@ -117,15 +118,15 @@ function bySeverity(a: Problem, b: Problem): number {
  * field cannot say that this agent is unsure, or that a service is out of use.
  */
 function categoryOf(member: MemberFacts, health: Health, note?: ServiceNote): Category {
-  const { isUnjudged, unreachable, service } = member;
+  const { isUnjudged, unreachable, service, listing } = member;
   if (isDownForMaintenance(member)) return 'MAINTENANCE';
   if (isUnjudged === true) return 'UNKNOWN';
-  // An isolated agent lists a last known service in its usual place.
-  const isUnusable = note?.kind === 'unusable' || service?.responds === false;
+  const ofListing = CATEGORY_OF_LISTING[listing];
+  const isUnusable = ofListing === 'UNUSABLE' || note?.kind === 'unusable';
   if (isUnusable && (health === 'HEALTHY' || health === 'WARNING')) return 'UNUSABLE';
   if (health !== 'HEALTHY') return health;
   if (note?.kind === 'maintenance') return 'MAINTENANCE';
-  return unreachable === true || hasWarning(service) ? 'WARNING' : health;
+  return ofListing ?? (unreachable === true || service?.neverWorked === true ? 'WARNING' : health);
 }
 
 function healthOf({ peerState, left }: MemberFacts, [worst]: readonly Problem[]): Health {

@@ -3,6 +3,7 @@ import type { UnixMillis } from '../../base/brands.ts';
 import type { Reachability } from '../../gossip/contract/view.ts';
 import { apiServerOf, type ServerFacts } from './api-server.ts';
 import type { CLUSTER } from './cluster-shape.ts';
+import type { Listing } from './listing.ts';
 import type { PeerState } from './member-state.ts';
 import { type ServiceFacts, serviceOf } from './service.ts';
 import type { SourceMember } from './source-member.ts';
@@ -26,6 +27,8 @@ export interface MemberFacts {
   /** The health of the member's auth server. It is absent if the member publishes none. */
   readonly authServer?: ServerFacts | undefined;
   readonly service?: ServiceFacts | undefined;
+  /** How `/services` has the member. The JSON states that by the marks of `service`. */
+  readonly listing: Listing;
   readonly isLocal: boolean;
   readonly isCopy?: boolean | undefined;
   /** The agent has lost contact, and cannot tell whether the member has failed. */
@@ -68,6 +71,7 @@ export function factsOf(member: SourceMember): MemberFacts {
     apiServer: apiServerOf(member),
     authServer,
     service: serviceOf(member),
+    listing: member.listing ?? 'out',
     isLocal: member.isLocal,
     isCopy: member.isCopy === true || undefined,
     isUnjudged: member.isUnjudged,

@@ -26,7 +26,7 @@ export function memberFigures(member: JudgedMember): MemberFigures {
     isApiCheckRefused: apiServer.status === 'UNKNOWN' && apiServer.message !== undefined,
     isAuthReady,
     isServiceReady,
-    isServicePassing: shouldPass ? isServiceReady === true && service?.responds !== false : isServiceReady,
+    isServicePassing: shouldPass ? isServiceReady === true && member.listing !== 'last' : isServiceReady,
     responds: service?.responds,
     failsAtGateway: member.failsAtGateway,
     hasUrlNeverWorked: service?.neverWorked,

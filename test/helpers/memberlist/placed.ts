@@ -1,28 +1,28 @@
 /** For tests that set the marks of a failed URL, a lost contact or a hold themselves, and play no requests. */
-import { placeOf } from '../../../src/memberlist/services/place.ts';
+import { PLACES, placeOf } from '../../../src/memberlist/services/place.ts';
 import { offers, type Row, withRecord } from '../../../src/memberlist/services/row.ts';
 import type { SourceMember } from '../../../src/memberlist/verdict/source-member.ts';
 
 function placementOf(member: SourceMember) {
-  const isLastKnown = member.lastKnown !== undefined;
-  const hasFault = member.failsUrlTest === true || member.lastKnown?.responds === false;
+  const isLastKnown = member.lastKnown === true;
   return placeOf({
     member,
     isLastKnown,
     isOffered: offers(member, isLastKnown),
-    isOnProbation: member.heldBack === true,
-    fault: hasFault ? { outcome: 'timeout' } : undefined,
+    isUntested: false,
+    isHeld: member.listing === 'heldBack',
+    fault: member.responds === false ? { outcome: 'timeout' } : undefined,
   });
 }
 
-export const hasMarks = ({ lastKnown, failsUrlTest, heldBack }: SourceMember) =>
-  (lastKnown ?? failsUrlTest ?? heldBack) !== undefined;
+export const hasMarks = ({ lastKnown, responds, listing }: SourceMember) =>
+  (lastKnown ?? responds ?? listing) !== undefined;
 
 export const outageOf = (member: SourceMember) => placementOf(member).outage;
 
-/** Adds the mark that follows from the table. */
+/** Adds the listing that follows from the table. */
 export function placed(member: SourceMember): SourceMember {
-  return placementOf(member).isLastResort ? { ...member, isLastResort: true } : member;
+  return { ...member, listing: PLACES[placementOf(member).place].listing };
 }
 
 export function rowOf(member: SourceMember): Row {

@@ -18,8 +18,8 @@ export const SITES = {
   maintenance: { decoded: { ...PUBLIC, serviceMaintenance: 'upgrade' } },
   dead: { state: 'DEAD', decoded: PUBLIC },
   remembered: { unconfirmed: true, decoded: PUBLIC },
-  lost: { state: 'DEAD', lastKnown: { responds: false }, decoded: READY },
-  behindFirewall: { state: 'DEAD', lastKnown: { responds: true }, decoded: READY },
+  lost: { state: 'DEAD', lastKnown: true, responds: false, decoded: READY },
+  behindFirewall: { state: 'DEAD', lastKnown: true, responds: true, decoded: READY },
   serviceless: { decoded: { serviceUrl: undefined } },
 } as const;
 export type Site = keyof typeof SITES;

@@ -36,8 +36,10 @@ describe.each([
     reasons: [HOLD, NEVER_WORKED],
   },
 ])('a service with $marks', ({ marks, summary, reasons }) => {
+  const found = { neverWorked: marks.neverWorked, listing: marks.heldBack ? ('heldBack' as const) : undefined };
+
   test('is a warning in the JSON, and stays in /services and among the ready ones', async () => {
-    const { json, ids } = await agent(marks);
+    const { json, ids } = await agent(found);
     expect(await json(`${MEMBERLIST}?category=WARNING`)).toMatchObject([
       { id: 'b', health: 'HEALTHY', problems: [], service: { status: 'READY', ...marks } },
     ]);
@@ -46,7 +48,7 @@ describe.each([
   });
 
   test('is not healthy on the pages, which give each reason once', async () => {
-    const { app } = await agent(marks);
+    const { app } = await agent(found);
     const { body } = await getList(app, '?sort=name');
     expect(text(body)).toContain('1 of 2 clusters healthy');
     expect(rows(body)[1]?.join(' ')).toContain(`Warning ${summary}`);
@@ -55,7 +57,7 @@ describe.each([
   });
 
   test('is a warning for the commands, which give the reasons', async () => {
-    const { printed } = await agent(marks);
+    const { printed } = await agent(found);
     const description = await printed('describe', 'b');
     expect(description).toContain('Health: WARNING');
     const table = await printed('members', '--category', 'WARNING');
@@ -64,7 +66,7 @@ describe.each([
   });
 
   test('is back after a maintenance, with the reasons in a sentence of their own', async () => {
-    const { app } = await agent(marks);
+    const { app } = await agent(found);
     const [member] = (await app.inject(`${MEMBERLIST}?category=WARNING`)).json<ListedMember[]>();
     const state = serverState(member);
     expect(state).toMatch(/^back in \/services\. It is (?:held back|listed)/);
@@ -72,7 +74,7 @@ describe.each([
   });
 
   test('stays usable for scripts', async () => {
-    const { env } = await agent(marks);
+    const { env } = await agent(found);
     const selected = await runInProcess(['members', '--state', 'HEALTHY', '--service', 'READY', '-o', 'name'], env);
     expect(selected.stdout).toBe('a\nb\n');
     expect((await runInProcess(['members', '--problems', '-o', 'name'], env)).stdout).toBe('');
@@ -82,8 +84,8 @@ describe.each([
 });
 
 test.each([
-  [{ heldBack: true }, 'held back'],
-  [{ heldBack: true, lastKnown: { responds: true } }, 'last known, responds, held back'],
+  [{ listing: 'heldBack' as const }, 'held back'],
+  [{ listing: 'heldBack' as const, lastKnown: true, responds: true }, 'last known, responds, held back'],
 ])('/services and muster services show the hold of a service with %j', async (marks, status) => {
   const { json, printed } = await agent(marks);
   expect(await json('/api/v1alpha1/services')).toContainEqual(expect.objectContaining({ id: 'b', heldBack: true }));
@@ -91,7 +93,7 @@ test.each([
 });
 
 test('describe gives the warnings of a last known service too', async () => {
-  const { printed } = await agent({ state: 'DEAD', isUnjudged: true, lastKnown: {}, neverWorked: true });
+  const { printed } = await agent({ state: 'DEAD', isUnjudged: true, lastKnown: true, neverWorked: true });
   const description = await printed('describe', 'b');
   expect(description).toContain('still in /services');
   expect(description).toContain(NEVER_WORKED);
@@ -102,7 +104,7 @@ test.each([
   [false, 'the server in this pod does not pass its check'],
 ])("doctor warns of the own server's hold, unless its pod fails now (passes: %s)", async (passes, reason) => {
   const { port, env } = await agent({});
-  port.list = [{ ...site('ready', 0), isLocal: true, heldBack: true }];
+  port.list = [{ ...site('ready', 0), isLocal: true, listing: 'heldBack' as const }];
   Object.assign(port, { passesServiceCheck: () => passes });
   const { findings } = await checkAgent({ url: new URL(env.MUSTER_HTTP) }, undefined);
   expect(findings.filter(({ what }) => what === 'service')).toMatchObject([

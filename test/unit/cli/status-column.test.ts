@@ -14,7 +14,8 @@ test('muster services shows the whole status at 80 columns', async () => {
   const { decoded } = site('lost', 0);
   const lost = {
     state: 'DEAD',
-    lastKnown: { responds: false },
+    lastKnown: true,
+    responds: false,
     decoded: { ...decoded, serviceUrl: LONG_URL },
   } as const;
   port.list = [member(LONG_ID, lost)];

@@ -29,10 +29,10 @@ export function showScene(port: FakePort, size: number, scene: Scene): void {
   const ofPrimary: Record<Scene, Changes> = {
     rest: {},
     failure: { decoded: { service: { status: 'NOT_READY', since: unixMillis(start + 32_000), message: ERROR } } },
-    siteDown: size === 2 ? { ...lost, lastKnown: { responds: false } } : lost,
+    siteDown: size === 2 ? { ...lost, lastKnown: true, responds: false } : lost,
     after: { decoded: { service: { ...READY, since: unixMillis(NOON - MINUTE) } } },
-    cutOff: { ...lost, lastKnown: { responds: true }, isUnjudged: true },
-    warning: { heldBack: true, neverWorked: true },
+    cutOff: { ...lost, lastKnown: true, responds: true, isUnjudged: true },
+    warning: { listing: 'heldBack', neverWorked: true },
   };
   const list = Array.from({ length: size }, (_, at) =>
     site(at, at === 0 || (scene === 'cutOff' && at > 1) ? ofPrimary[scene] : {}),

@@ -89,12 +89,12 @@ const SERVICE_WORDS = {
   NONE: 'none',
 };
 
-export function serviceFact({ verdict: { service, category } }: JudgedMember): Fact {
+export function serviceFact({ listing, verdict: { service, category } }: JudgedMember): Fact {
   if (service === undefined) return NONE;
   const { status, message, url, maintenance, lastKnown, responds } = service;
   // The service's warnings are left out, because the pages show them with the member's state.
   const marks = marksText({ lastKnown, responds });
-  const tone = responds === false ? 'failing' : 'lacking';
+  const tone = listing === 'last' ? 'failing' : 'lacking';
   if (marks !== undefined) return { text: marks, title: url, tone: category === 'UNKNOWN' ? 'quiet' : tone };
   if (maintenance !== undefined) return { text: `maintenance: ${maintenance}`, title: maintenance };
   if (status === 'READY' && url !== undefined && !URL.canParse(url))

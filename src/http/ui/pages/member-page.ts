@@ -7,10 +7,10 @@ import { AS_LAST_RESORT, lastResortIds } from '../../../memberlist/services/last
 import { offersSignIn, whyNoTunnels } from '../../../memberlist/verdict/auth-server.ts';
 import { portTitle, showsPolicy, usesKubernetes, usesSignIn } from '../../../memberlist/verdict/features.ts';
 import { isOwnLink, linkSentences } from '../../../memberlist/verdict/links.ts';
+import { isListed, isWorking } from '../../../memberlist/verdict/listing.ts';
 import type { JudgedMember } from '../../../memberlist/verdict/member-facts.ts';
 import { agentText } from '../../../memberlist/verdict/member-state.ts';
 import { Relays } from '../../../memberlist/verdict/relays.ts';
-import { isUsable, mayServe } from '../../../memberlist/verdict/service.ts';
 import { shownAnnotations } from './annotations.ts';
 import { changeLines } from './change-description.ts';
 import { type CommandServer, commandsFor } from './commands.ts';
@@ -126,19 +126,16 @@ function serviceFacts(member: JudgedMember, members: readonly JudgedMember[], no
   // Show `since` only for a working service, because it dates the member's own check, which may still say READY. The
   // start of a failure is shown at the top of the page.
   const since =
-    member.service.status === 'READY' && member.service.responds !== false
-      ? timeOf(member.service.since, now)
-      : undefined;
-  const isInUse = isUsable(member.service) || member.service.lastKnown === true;
-  const forClients = isInUse ? undefined : outOfUseText(member, members);
+    member.service.status === 'READY' && member.listing !== 'last' ? timeOf(member.service.since, now) : undefined;
+  const forClients = isListed(member.listing) ? undefined : outOfUseText(member, members);
   const status = { ...serviceFact(member), note: messageBeyondCause(member.service) };
   return { status, since, forClients, url, isLinked: url !== undefined && isWebUrl(url) };
 }
 
-function outOfUseText({ id, service }: JudgedMember, members: readonly JudgedMember[]): string {
+function outOfUseText({ id, listing }: JudgedMember, members: readonly JudgedMember[]): string {
   if (lastResortIds(members).includes(id)) return `Clients get this server ${AS_LAST_RESORT}.`;
   // A client whose selector leaves out the working servers may still get this one.
-  return service?.lastResort === true && members.some((other) => other.service && mayServe(other.service))
+  return listing === 'lastResort' && members.some((other) => isWorking(other.listing))
     ? 'Clients do not get this server while they have one that works.'
     : 'Clients do not get this server now.';
 }

@@ -160,7 +160,7 @@ describe('a cut-off agent', () => {
   test('does not claim that servers respond if they do not', async () => {
     const { port, page } = showing(6, 'cutOff');
     port.list = port.list.map((each) =>
-      each.isLocal ? each : Object.assign({}, each, { lastKnown: { responds: false } }),
+      each.isLocal ? each : Object.assign({}, each, { lastKnown: true, responds: false }),
     );
     expect(text(await page())).toContain('Of their servers, 0 respond from here and 5 fail at their URL.');
   });
@@ -195,7 +195,7 @@ describe('the page of a member', () => {
 
   test('dates a URL that does not respond by its outage, or not at all', async () => {
     const { port, page, remember } = showing(2, 'rest');
-    port.list = port.list.map((each) => Object.assign({}, each, { failsUrlTest: true as const }));
+    port.list = port.list.map((each) => Object.assign({}, each, { responds: false }));
     expect(text(await page('/members/eu'))).toMatch(/Unusable \. Last seen.* Service URL failed Service URL/);
     remember(['eu', DAY_MS], ['eu', 20_000, FAILURE]);
     port.at += 1;

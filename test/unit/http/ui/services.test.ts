@@ -30,7 +30,8 @@ test('the page of a cut-off agent says so once, and which last known services re
   const { app, port } = setUp();
   const remembered = [true, false, undefined].map((responds, at) =>
     Object.assign(member(`m${at}`, { state: 'DEAD', decoded: { service, serviceUrl: 'https://m.example' } }), {
-      lastKnown: { responds },
+      lastKnown: true,
+      responds,
     }),
   );
   port.list = [...MEMBERS.slice(0, 1), ...remembered];
@@ -50,7 +51,8 @@ test('a member that an isolated agent has not suspected yet is unusable only if 
   const { app, port } = setUp();
   port.list = [true, false, undefined].map((responds, at) =>
     Object.assign(member(`m${at}`, { decoded: { service, serviceUrl: 'https://m.example' } }), {
-      lastKnown: { responds },
+      lastKnown: true,
+      responds,
     }),
   );
   expect(names((await getList(app, '?q=unusable')).body)).toEqual(['m1']);
@@ -61,7 +63,7 @@ test('the pages show a READY service whose URL has failed with the cause, and no
   port.list = [
     member('m', {
       decoded: { service, serviceUrl: 'https://m.example' },
-      failsUrlTest: true,
+      responds: false,
       cause: 'its URL returned 500',
     }),
   ];

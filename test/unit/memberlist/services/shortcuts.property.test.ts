@@ -95,7 +95,16 @@ describe("the reader's shortcuts", () => {
       for (const state of readers.seen) seen.add(state);
     });
     await fc.assert(property, { ...RUNS, numRuns: 60 });
-    const states = [...PLACES, 'unreachable', 'remembered', 'dropped', 'back', 'answered', 'uplink', 'unproven'];
+    const states = [
+      ...Object.keys(PLACES),
+      'unreachable',
+      'remembered',
+      'dropped',
+      'back',
+      'answered',
+      'uplink',
+      'unproven',
+    ];
     expect(states.filter((state) => !seen.has(state))).toEqual([]);
   });
 });

@@ -65,13 +65,17 @@ describe('the service of a member', () => {
     expect(again.map(({ service }) => service)).toEqual(JSON_LIST.map(({ service }) => service));
   });
 
+  const ready = member('a', {
+    decoded: { serviceUrl: url, service: { status: 'READY', since: unixMillis(NOON), message: '' } },
+  }).decoded;
+
   it.each([
     [{ lastCheckFailure: 'connection refused' }, '(connection refused)'],
     [{ unconfirmed: true }, 'no current result'],
-    [{ state: 'DEAD', lastKnown: { responds: false } }, 'listed last: its URL failed'],
+    [{ state: 'DEAD', lastKnown: true, responds: false, decoded: ready }, 'listed last: its URL failed'],
     [{ cause: 'its URL returned 500' }, 'not usable: its URL returned 500'],
     [{ unconfirmed: true, cause: 'its agent did not respond' }, 'not usable: its agent did not respond'],
-    [{ failsUrlTest: true, cause: 'its URL returned 502' }, 'listed last: its URL returned 502'],
+    [{ responds: false, cause: 'its URL returned 502', decoded: ready }, 'listed last: its URL returned 502'],
   ] as const)('has the same note at the agent, in commands and in muster ui: %j', (facts, words) => {
     const atAgent = judged([{ ...member('a', { decoded: { serviceUrl: url } }), ...facts }], NOON);
     const json = atAgent.map((each) => MEMBER.parse(judgedJson(each)));

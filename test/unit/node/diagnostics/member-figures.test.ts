@@ -10,8 +10,8 @@ const decoded = {
 
 test.each([
   [{}, { isServiceReady: true, isServicePassing: true, responds: undefined }],
-  [{ failsUrlTest: true }, { isServiceReady: true, isServicePassing: false, responds: false }],
-  [{ heldBack: true }, { isServiceReady: true, isServicePassing: true, responds: undefined }],
+  [{ responds: false }, { isServiceReady: true, isServicePassing: false, responds: false }],
+  [{ listing: 'heldBack' }, { isServiceReady: true, isServicePassing: true, responds: undefined }],
   [{ neverWorked: true }, { isServicePassing: true, responds: undefined, hasUrlNeverWorked: true }],
 ] as const)('a working server with the marks %j has the figures %j', (marks, figures) => {
   expect(judged([member('us', { decoded, ...marks })], NOON).map(memberFigures)).toMatchObject([figures]);
