@@ -101,5 +101,5 @@ function courseOf(condition: Condition | undefined, { member, known, doubt }: Ev
  * of that, because many networks have no way back to their ingress.
  */
 function looksMistaken({ member, known }: Evidence, prober: Prober): boolean {
-  return known?.keepsMissing === true && prober.hasAnyWorked && !(member.isLocal && known.reach.isSilent);
+  return known?.trackRecord === 'missing' && prober.hasAnyWorked && !(member.isLocal && known.reach.isSilent);
 }

@@ -192,10 +192,11 @@ describe('pairs of events', () => {
       name: '3x1us:badGateway@eu/inside/refused@eu',
       rule: 'present cause',
       plant: () => {
-        const spy = vi.spyOn(UrlKnowledge.prototype, 'isExpected', 'get').mockImplementation(function (
+        const spy = vi.spyOn(UrlKnowledge.prototype, 'trackRecord', 'get').mockImplementation(function (
           this: UrlKnowledge,
         ) {
-          return this.baseline.usual !== undefined;
+          if (this.baseline.usual !== undefined) return 'worked';
+          return this.health.fault === undefined ? 'untried' : 'doubted';
         });
         return () => spy.mockRestore();
       },

@@ -5,6 +5,7 @@ import { FailureRun } from './failure-run.ts';
 import { type Finding, failsAtRest, findingOf, isErrorOfSite, isSilence, meaningOf, NO_ROUTE } from './findings.ts';
 import { type UrlOwner, weightOf } from './owner.ts';
 import { Reach } from './reach.ts';
+import { isExpected, type TrackRecord, trackRecordOf } from './track-record.ts';
 import { UrlHealth } from './url-health.ts';
 import { type KnownUrl, keyOf } from './watch-memory.ts';
 import { type Facts, failureOf, isFirm, mayCountAtRest, type ProbeFacts, weigh } from './weigh.ts';
@@ -20,8 +21,6 @@ const OVER_LIMIT = 503;
  * enough, because the uplink may have returned while that probe was already lost.
  */
 const PROVING_FAILURES = 2;
-/** How many requests must miss a URL that has never worked before that is worth a warning. One may have been lost. */
-const MISSES = 2;
 /** How many hints are remembered. If two pods publish together, an earlier hint can show again for a moment. */
 const KNOWN_HINTS = 4;
 
@@ -95,39 +94,30 @@ export class UrlKnowledge {
     return this.responds === false && this.#proof?.count !== PROVING_FAILURES;
   }
 
-  /** Whether it is known how the URL responds, or that it has a fault. */
-  get isKnown(): boolean {
-    return this.isExpected || this.health.fault !== undefined;
-  }
-
-  /** Whether its failures count. At any other URL they may come from a firewall, a private name or a bare root. */
-  get isExpected(): boolean {
-    return this.baseline.usual !== undefined || this.health.fault?.isFirm === true || this.#isSuccessor;
+  get trackRecord(): TrackRecord {
+    const { baseline, health } = this;
+    return trackRecordOf({
+      usual: baseline.usual,
+      fault: health.fault,
+      isSuccessor: this.#isSuccessor,
+      misses: this.#misses,
+    });
   }
 
   /** Whether the URL has got a request, and has worked for no pod of this cluster. */
   get hasNeverWorked(): boolean {
-    return this.last !== undefined && this.baseline.usual === undefined;
+    return this.last !== undefined && this.trackRecord !== 'worked';
   }
 
   /** Whether the URL has worked, and its fault is a gateway error or 503. */
   get failsAtGateway(): boolean {
-    return this.health.fault?.reply.outcome === 'gatewayError' && this.baseline.usual !== undefined;
-  }
-
-  /** Whether it keeps its place only because it has never worked. */
-  get keepsMissing(): boolean {
-    return !this.isKnown && this.#misses >= MISSES;
-  }
-
-  get needsSecondChance(): boolean {
-    return !this.isKnown && this.#misses > 0 && this.#misses < MISSES;
+    return this.health.fault?.reply.outcome === 'gatewayError' && this.trackRecord === 'worked';
   }
 
   /** Whether its fault would not count at another URL that has never worked, so that a maintenance ends it for good. */
   get mayBeOutOfReach(): boolean {
     const { fault } = this.health;
-    if (fault?.isFirm !== true || this.baseline.usual !== undefined) return false;
+    if (fault?.isFirm !== true || this.trackRecord === 'worked') return false;
     return isSilence(fault.reply.outcome) || fault.reply.status === NO_ROUTE;
   }
 
@@ -142,7 +132,7 @@ export class UrlKnowledge {
    * another pod's success says nothing there.
    */
   get #isReached(): boolean {
-    return this.reach.isReached || this.#isSuccessor || (this.isExpected && !this.owner.isLocal);
+    return this.reach.isReached || this.#isSuccessor || (isExpected(this.trackRecord) && !this.owner.isLocal);
   }
 
   /** Sums up all that the rows of the URL's members depend on, so that a change is easy to notice. */
@@ -156,16 +146,15 @@ export class UrlKnowledge {
       this.hasNeverWorked,
       this.failsAtGateway,
       this.mayBeOutOfReach,
-      this.keepsMissing && this.reach.isSilent,
-      this.keepsMissing,
+      this.trackRecord === 'missing' && [this.reach.isSilent],
     ]);
   }
 
   /** Notes that the member has had another URL until now. */
   replace(previous: UrlKnowledge): Followup {
     if (previous.health.fault !== undefined) this.health.awaitTest();
-    const hasWorked = previous.baseline.usual !== undefined && previous.#isReached;
-    this.#isSuccessor = this.baseline.usual === undefined && (hasWorked || previous.#isSuccessor);
+    const hasWorked = previous.trackRecord === 'worked' && previous.#isReached;
+    this.#isSuccessor = this.trackRecord !== 'worked' && (hasWorked || previous.#isSuccessor);
     if (this.#isSuccessor) this.run.shorten();
     return { needsProbe: this.#isSuccessor };
   }
@@ -245,14 +234,14 @@ export class UrlKnowledge {
    */
   #confirmsHint({ outcome }: UrlReply): boolean {
     const isError = outcome === 'gatewayError' || (outcome === 'serverError' && !this.owner.isLocal);
-    return isError && this.isSaidToFail && this.baseline.usual === undefined;
+    return isError && this.isSaidToFail && this.trackRecord !== 'worked';
   }
 
   /** A new hint needs one probe, unless this agent has found the same already. */
   #takeHint(wasSaidToFail: boolean): Followup {
     const { hint } = this.owner;
     const hasFault = this.health.fault !== undefined;
-    if (wasSaidToFail && !this.isSaidToFail && !this.isExpected) this.health.endFault();
+    if (wasSaidToFail && !this.isSaidToFail && !isExpected(this.trackRecord)) this.health.endFault();
     if (hint?.url !== this.key || this.#hintIds.includes(hint.id)) return { needsProbe: false };
     this.#hintIds = [...this.#hintIds, hint.id].slice(-KNOWN_HINTS);
     if (!hint.works && !hasFault) this.run.shorten();
@@ -286,14 +275,15 @@ export class UrlKnowledge {
 
   /** Gathers the facts for {@link weigh}, and acts on its result. Returns {@link Judged.missingFailures}. */
   #fail(probe: Probe, reply: UrlReply, finding: Finding, neighbours: Neighbours, now: number): number {
-    const { run, health, isExpected } = this;
+    const { run, health } = this;
+    const wasExpected = isExpected(this.trackRecord);
     const { witnesses, isShared, isPlain } = neighbours;
     const ofProbe: ProbeFacts = {
       finding,
       doubtAtStart: probe.doubt,
       doubt: this.owner.doubt,
       isShort: probe.timeoutMs < TIMEOUT_MS,
-      shouldWork: isExpected || isPlain || this.#confirmsHint(reply),
+      shouldWork: wasExpected || isPlain || this.#confirmsHint(reply),
       isReached: this.#isReached,
     };
     run.add({ startedAt: probe.startedAt, ...failureOf(ofProbe) });
@@ -305,11 +295,11 @@ export class UrlKnowledge {
       isRunComplete: run.counted(witnesses) >= run.atRest.failures,
       hasWitness: witnesses.some(({ isSilent }) => !isSilent),
       awaitsOthers: isShared === undefined,
-      restsOnHint: this.isSaidToFail && !isExpected,
+      restsOnHint: this.isSaidToFail && !wasExpected,
     };
     const result = weigh(facts);
     // A fault that only a hint makes count must end with that hint.
-    if (result === 'fault') health.fail({ reply, isFirm: isFirm(facts) && (isExpected || isPlain) }, now);
+    if (result === 'fault') health.fail({ reply, isFirm: isFirm(facts) && (wasExpected || isPlain) }, now);
     else if (result === 'stumble') health.stumble();
     else health.abstain(result === 'lapse', now);
     return mayCountAtRest(facts) ? Math.max(1, run.atRest.failures - run.pending(witnesses)) : 0;

@@ -13,6 +13,7 @@ import type { UrlOwner } from './owner.ts';
 import { restPauseMs, type Turn, timeoutMsOf, turnsOf } from './pace.ts';
 import { Round } from './round.ts';
 import { Target } from './target.ts';
+import { isTestable } from './track-record.ts';
 import { type StoredWatch, WatchMemory } from './watch-memory.ts';
 
 /** How many entries of each list are watched, not counting those that have failed, and how many of all lists. */
@@ -84,7 +85,7 @@ export class Prober {
   isNews(before: UrlOwner | undefined, owner: UrlOwner | undefined): boolean {
     if (owner === undefined || owner.isLocal) return false;
     if (before !== undefined && owner.hint !== undefined && owner.hint.id !== before.hint?.id) return true;
-    if (this.knownOf(owner.url)?.isKnown !== true) return false;
+    if (!isTestable(this.knownOf(owner.url)?.trackRecord ?? 'untried')) return false;
     return before?.isOffered !== owner.isOffered || (before.doubt === 'question') !== (owner.doubt === 'question');
   }
 
@@ -190,9 +191,9 @@ export class Prober {
     const before = target.known.summary;
     change();
     const ids = target.known.summary === before ? [] : target.ids;
-    if (this.hasAnyWorked || target.known.baseline.usual === undefined) return ids;
+    if (this.hasAnyWorked || target.known.trackRecord !== 'worked') return ids;
     this.hasAnyWorked = true;
-    return [...ids, ...this.offered.flatMap(([id, { known }]) => (known.keepsMissing ? id : []))];
+    return [...ids, ...this.offered.flatMap(([id, { known }]) => (known.trackRecord === 'missing' ? id : []))];
   }
 
   /** All URLs, the watched ones first. */

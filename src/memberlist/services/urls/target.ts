@@ -2,6 +2,7 @@ import type { NodeId } from '../../../base/brands.ts';
 import { UrlKnowledge } from './knowledge.ts';
 import { type UrlOwner, weightOf } from './owner.ts';
 import { ProbeSchedule } from './schedule.ts';
+import { isTestable } from './track-record.ts';
 
 /** One URL for the prober: the members that publish it, what is known of it, and when it is requested next. */
 export class Target {
@@ -29,7 +30,8 @@ export class Target {
   /** @param mayReturn whether readers may have missed the member */
   noteOwner(owner: UrlOwner, mayReturn: boolean, now: number): void {
     const { known, schedule } = this;
-    if (mayReturn && !this.owner.isOffered && owner.isOffered && known.isKnown) known.health.awaitTest();
+    if (mayReturn && !this.owner.isOffered && owner.isOffered && isTestable(known.trackRecord))
+      known.health.awaitTest();
     this.#owners.set(owner.id, owner);
     this.#chooseOwner(now);
     if (owner.isLocal && owner.isOffered && schedule.lastProbe === undefined) schedule.hurry = 'news';
