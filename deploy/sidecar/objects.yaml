@@ -15,7 +15,7 @@ spec:
   publishNotReadyAddresses: true
   selector: { muster.internal/agent: "true" }
   ports:
-    # For another --gossip-port of `muster invite`, `muster sidecar` writes a patch of this port.
+    # If the host of a site has another port, `muster render` writes a patch of this one.
     - { name: gossip, port: 7946, targetPort: 7946 }
 ---
 # This account is for API servers that refuse anonymous health checks. Kubernetes lets every account read /readyz, so it

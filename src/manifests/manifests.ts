@@ -60,7 +60,7 @@ export function parseManifests(text: string): readonly Manifest[] {
  * @throws {InvalidManifests} if there are too many, or if a value has lost a character
  */
 export function documentsIn(text: string): readonly { readonly text: string; readonly line: number }[] {
-  // The whole text is checked, because some documents are copied without being parsed.
+  // The whole text is checked, because some documents are never parsed.
   const damaged = damagedLineOf(text);
   if (damaged !== undefined) throw new InvalidManifests(`line ${damaged} ${DAMAGED}`);
   const plain = text.replaceAll(HELM_PREAMBLE, '').replaceAll(VERSION_DIRECTIVE, '');

@@ -1,5 +1,5 @@
 /**
- * Schemas for the fields of Kubernetes objects that the preflight reads. The schemas for a pod keep unknown fields,
+ * Schemas for the fields of Kubernetes objects that Muster reads. The schemas for a pod keep unknown fields,
  * because the pod is sent to the API server for a dry run.
  */
 import * as z from 'zod';

@@ -1,5 +1,5 @@
 /**
- * Builds the patches that the preflight suggests and `muster sidecar` writes. They are JSON patches, because a
+ * Builds the patches that the preflight suggests and `muster render` writes. They are JSON patches, because a
  * strategic merge would drop ports that the server declares twice.
  */
 import type { Finding } from '../base/finding.ts';

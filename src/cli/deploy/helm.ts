@@ -1,10 +1,11 @@
 import { join } from 'node:path';
+import { isSea } from 'node:sea';
 import { shellWord } from '../../admin/invitation/advice.ts';
 import { printable } from '../../base/text.ts';
 import { helmPreflight } from '../../preflight/helm-folder.ts';
 import { kubectlCommand, type Target } from '../../sites/deploy/target.ts';
+import { OWN_COMPONENT } from '../../sites/render/component.ts';
 import { GENERATED } from '../../sites/render/paths.ts';
-import { pluginInstallation, wordOf } from '../sidecar/report.ts';
 
 /** Returns the commands that deploy a site with plain Helm, in lines that are safe to print. */
 export function helmLines(target: Target): readonly string[] {
@@ -25,4 +26,20 @@ export function helmLines(target: Target): readonly string[] {
     ...commands.map((command) => `  ${command}`),
     `Give every upgrade that post-renderer. Helm 3 needs no plugin, and takes --post-renderer ${renderer}`,
   ].map(printable);
+}
+
+/**
+ * Returns the command that installs Muster's Helm plugin. `helm plugin install` only links to a folder, and one plugin
+ * serves all releases, so the folder must be a permanent one.
+ */
+function pluginInstallation(renderer: string): string {
+  // Copy the plugin if this program runs from a cache that may be deleted, as the single executable and npx do.
+  if (isSea() || OWN_COMPONENT.includes('_npx'))
+    return `{ mkdir -p "$(helm env HELM_PLUGINS)" && cp -R ${renderer} "$(helm env HELM_PLUGINS)/muster"; }`;
+  return `helm plugin install ${wordOf(join(OWN_COMPONENT, 'helm'))}`;
+}
+
+/** Quotes a path for the shell, and puts `./` before a leading dash so that no program mistakes it for a flag. */
+function wordOf(path: string): string {
+  return shellWord(path.startsWith('-') ? `./${path}` : path);
 }

@@ -136,11 +136,11 @@ function readSecretTarget({ secretFile, secretName }: InviteFlags): Parsed<Secre
   });
 }
 
-export function readIfGiven<Value>(kind: Kind<Value>, at: string, text: string | undefined): Parsed<Value | undefined> {
+function readIfGiven<Value>(kind: Kind<Value>, at: string, text: string | undefined): Parsed<Value | undefined> {
   return text === undefined ? ok(undefined) : read(kind, at, text);
 }
 
-export function read<Value>(kind: Kind<Value>, at: string, text: string): Parsed<Value> {
+function read<Value>(kind: Kind<Value>, at: string, text: string): Parsed<Value> {
   const value = kind.read([{ at, text }], quote);
   return value.ok ? value : err(value.error.map(formatProblem));
 }

@@ -6,7 +6,7 @@ import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { readIfExists } from '../../platform/files/read.ts';
 import { helmPreflight } from '../../preflight/helm-folder.ts';
 
-/** Where `muster render` and `muster sidecar` put Helm's post-renderer, from a cluster's folder. */
+/** Where Helm's post-renderer lies, seen from the folder of a site and from a folder without sites.yaml. */
 const RENDERERS = ['generated/muster/helm/run', '../muster/helm/run'];
 
 /** Says how to run the preflight on a Kustomize folder. The text is safe to print. */

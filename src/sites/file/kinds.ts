@@ -7,10 +7,16 @@ import { type Kind, orNone, single, text } from '../../platform/config/kind.ts';
 import { ADVERTISED, maskCredentials, PATH } from '../../platform/config/kinds.ts';
 import { type HostPort, withGossipPort } from '../../platform/net/address.ts';
 import { RELEASE_TAG } from '../../preflight/image.ts';
-import * as patterns from './patterns.ts';
 import type { Site, SiteImage } from './sites.ts';
 
 const MAX_NAME_LENGTH = 253;
+const NAMESPACE_NAME = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
+const GATEWAY_NAME = /^(?<namespace>[a-z\d][a-z\d-]{0,62})\/(?<name>[a-z\d][a-z\d.-]{0,252})$/;
+/**
+ * Splits an image reference into name, tag and digest. A colon before the last slash belongs to the registry's port.
+ */
+const IMAGE_REFERENCE =
+  /^(?<newName>\w[\w.-]*(?::\d+(?=\/))?(?:\/[a-z\d][a-z\d._-]*)*)(?::(?<newTag>\w[\w.-]*))?(?:@(?<digest>sha256:[\da-f]{64}))?$/;
 
 /** A kind whose values are never written back. `parse` returns undefined for an invalid text. */
 function parsed<Value>(expects: string, parse: (given: string) => Value | undefined): Kind<Value> {
@@ -39,11 +45,11 @@ export const HOST = parsed<HostPort>(
   },
 );
 
-export const NAMESPACE = text('the name of a namespace', (given) => patterns.NAMESPACE.test(given));
+export const NAMESPACE = text('the name of a namespace', (given) => NAMESPACE_NAME.test(given));
 
 export const GATEWAY: Kind<Site['gateway']> = orNone(
   parsed('NAMESPACE/NAME of a Gateway', (given) => {
-    const { namespace, name } = patterns.GATEWAY.exec(given)?.groups ?? {};
+    const { namespace, name } = GATEWAY_NAME.exec(given)?.groups ?? {};
     return namespace === undefined || name === undefined ? undefined : { namespace, name };
   }),
 );
@@ -51,7 +57,7 @@ export const GATEWAY: Kind<Site['gateway']> = orNone(
 export const IMAGE = parsed<SiteImage>(
   'an image whose tag begins with a release of Muster, as in NAME:1.2.3',
   (given) => {
-    const { newName, newTag = '', digest } = patterns.IMAGE.exec(given)?.groups ?? {};
+    const { newName, newTag = '', digest } = IMAGE_REFERENCE.exec(given)?.groups ?? {};
     const [, release] = RELEASE_TAG.exec(newTag) ?? [];
     return newName === undefined || release === undefined ? undefined : { newName, newTag, digest, release };
   },

@@ -5,9 +5,10 @@ import { fieldsOf, InvalidManifests, type Manifest } from '../../manifests/manif
 import { HELM_RELEASE, SIDECAR_LABEL, WORKLOAD } from '../../manifests/objects.ts';
 import { formatOperation, type Operation } from '../../manifests/patch.ts';
 import type { Site } from '../file/sites.ts';
-import { listed } from '../server/choice.ts';
+import { listed } from '../listed.ts';
+import { LABEL } from '../server/choice.ts';
 import type { Image } from './entries.ts';
-import { LABEL, labelAdvice, type Server } from './found-server.ts';
+import { labelAdvice, type Server } from './found-server.ts';
 import { labellingComponent, labelOperation } from './label.ts';
 import { entry, patch, patchesEntry } from './snippets.ts';
 

@@ -8,9 +8,10 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readSmallFile } from '../../platform/files/read.ts';
 import { version } from '../../platform/process/version.ts';
 import type { Site } from '../file/sites.ts';
-import { copyOf } from './component.ts';
+import { filesBelow } from './files-below.ts';
 import { KUSTOMIZATION } from './snippets.ts';
 
 export interface Copy {
@@ -46,6 +47,17 @@ export function fileCopy(site: Site, generated: string, name: string, text: stri
   const place = join(generated, name);
   if (staysAsItIs(site, place)) return { ...NO_COPY, kept: [name] };
   return { files: [[name, text]], kept: [], warnings: otherReleaseWarnings(site, place) };
+}
+
+/**
+ * Reads a Kustomize folder that comes with this program. Its kustomization.yaml comes last, so that a copy that
+ * contains it is known to be complete.
+ */
+async function copyOf(source: string): Promise<ReadonlyMap<string, string>> {
+  const names = (await filesBelow(source)).filter((name) => name !== KUSTOMIZATION).toSorted();
+  const files = new Map<string, string>();
+  for (const name of [...names, KUSTOMIZATION]) files.set(name, await readSmallFile(join(source, name), 'component'));
+  return files;
 }
 
 function staysAsItIs({ image }: Site, path: string): boolean {

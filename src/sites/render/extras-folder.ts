@@ -7,7 +7,7 @@ import { readSmallFile } from '../../platform/files/read.ts';
 import type { Site, Sites } from '../file/sites.ts';
 import { type Copy, fileCopy, folderCopy, NO_COPY } from './copies.ts';
 import { FILE_LIST, type FolderPlan, HEADER } from './generated.ts';
-import { refuseOtherManifests } from './own-files.ts';
+import { refuseOtherManifests } from './other-manifests.ts';
 import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
 import { proxyEntries, proxyPatches, proxyWarnings, type Readers } from './proxy.ts';
 import { entry, indented, KUSTOMIZATION } from './snippets.ts';

@@ -1,7 +1,6 @@
 import { type Labels, SIDECAR_LABEL } from '../../manifests/objects.ts';
-import type { Check } from '../server/choice.ts';
-
-export const LABEL = `the label ${SIDECAR_LABEL}: "true"`;
+import type { Check } from '../server/check.ts';
+import { LABEL } from '../server/choice.ts';
 
 /** What a site's folder must know about the server. */
 export interface Server {

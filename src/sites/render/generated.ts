@@ -17,8 +17,7 @@ import { asLines, ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { leaveToOwner, makeFolder } from '../../platform/files/owner.ts';
 import { fileErrorReason, readIfExists } from '../../platform/files/read.ts';
-import { listed } from '../server/choice.ts';
-import { modeOf } from './component.ts';
+import { listed } from '../listed.ts';
 import { filesBelow } from './files-below.ts';
 import { GENERATED } from './paths.ts';
 import { KUSTOMIZATION } from './snippets.ts';
@@ -128,6 +127,11 @@ async function putFile(path: string, text: string, temporary: string): Promise<v
     throw new ExplainedError(`${printable(path)} cannot be written: ${fileErrorReason(error)}`);
   }
   leaveToOwner(path);
+}
+
+/** The permissions of a new file, before the umask. */
+function modeOf(text: string): number {
+  return text.startsWith('#!') ? 0o777 : 0o666;
 }
 
 /** Deletes a file, and the subfolders that this leaves empty. */

@@ -41,9 +41,7 @@ export function labellingComponent(
   if (metadata.labels === undefined) create.unshift(['test', '/metadata/labels', null]);
   const operations = [...(own[SIDECAR_LABEL] === value ? [] : [...create, add]), ...further];
   const patches = operations.length === 0 ? [] : [patch(`kind: ${kind}, name: "${metadata.name}"`, ...operations)];
-  const comments = ['Adds the label by which the component finds your workload.'];
-  if (create.length > 0)
-    comments.push('If you give the workload labels, delete the operations on /metadata/labels itself.');
+  // With these two fields of an object that `kubectl get` has printed, a later `kubectl apply` would fail.
   if (/\bresourceVersion"?:/.test(manifest)) {
     const paths = ['/metadata/resourceVersion', '/metadata/uid'];
     const removals = paths.flatMap((path): Operation[] => [
@@ -51,7 +49,6 @@ export function labellingComponent(
       ['remove', path],
     ]);
     patches.push(patch('name: ".*"', ...removals));
-    comments.push('Removes two fields that "kubectl get" has printed, with which a later "kubectl apply" would fail.');
   }
-  return patches.length === 0 ? undefined : entry({ kind: 'Component' }, ...comments) + patchesEntry(patches);
+  return patches.length === 0 ? undefined : entry({ kind: 'Component' }) + patchesEntry(patches);
 }

@@ -1,14 +1,16 @@
 /**
- * Finds the manifests in a cluster's folder that its kustomization.yaml does not list. Flux and Argo CD deploy every
+ * Finds the manifests that a site's first kustomization.yaml would not list. Flux and Argo CD deploy every
  * manifest of a folder until it has a kustomization.yaml, and from then on prune what that file leaves out.
  */
-import { existsSync } from 'node:fs';
+
 import { basename, join } from 'node:path';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { readSmallFile } from '../../platform/files/read.ts';
-import { listed } from '../server/choice.ts';
+import { listed } from '../listed.ts';
 import { filesBelow } from './files-below.ts';
+import { GENERATED } from './paths.ts';
+import { KUSTOMIZATION } from './snippets.ts';
 
 /** Matches the files that Flux, Argo CD or Kustomize deploys, whatever they contain. */
 const SOURCE_NAME = /^(?:kustomization\.ya?ml|Kustomization|Chart\.yaml)$|\.jsonnet$/;
@@ -17,28 +19,24 @@ const DATA_NAME = /\.(?:ya?ml|json)$/i;
 const OBJECT_KEYS = [/\bapiVersion["']?\s*:/, /\bkind["']?\s*:/];
 
 /**
- * Refuses to give a folder with other manifests its first kustomization.yaml. If the folder has that file already,
- * the command prunes nothing that was deployed, so it only warns.
+ * Refuses to give a folder its first kustomization.yaml if it has manifests outside `generated` and these subfolders.
  *
- * @param isOwn whether a path in the folder is one of the command's own
- * @param remedy what to do about a refusal
- * @returns the warnings
+ * @param line what the user's kustomization.yaml must have
  * @throws {ExplainedError} to refuse
  */
-export async function checkOtherManifests(
+export async function refuseOtherManifests(
   folder: string,
-  isOwn: (path: string) => boolean,
-  remedy: string,
-): Promise<readonly string[]> {
+  line: string,
+  subfolders: readonly string[] = [],
+): Promise<void> {
+  const remedy = `write a ${KUSTOMIZATION} that lists them, and has "${line}"`;
   const others: string[] = [];
   for (const path of await filesBelow(folder, remedy)) {
-    if (!isOwn(path) && (await isManifest(join(folder, path)))) others.push(path);
+    const isOwn = [GENERATED, ...subfolders].some((name) => path.startsWith(`${name}/`));
+    if (!isOwn && (await isManifest(join(folder, path)))) others.push(path);
   }
-  if (others.length === 0) return [];
-  const names = listed(others.toSorted());
-  if (existsSync(join(folder, 'kustomization.yaml')))
-    return [`${folder} has manifests that its kustomization.yaml does not deploy: ${names}`];
-  const fact = `${folder} has other manifests, so nothing was written: ${names}`;
+  if (others.length === 0) return;
+  const fact = `${folder} has other manifests, so nothing was written: ${listed(others.toSorted())}`;
   const cause = 'A new kustomization.yaml would leave them out, and Flux or Argo CD would prune them';
   throw new ExplainedError(printable(`${fact}. ${cause}: ${remedy}`));
 }

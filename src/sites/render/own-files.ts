@@ -7,7 +7,7 @@ import { MAX_BYTES } from '../../platform/files/limits.ts';
 import { readIfExists } from '../../platform/files/read.ts';
 import type { Site, Sites } from '../file/sites.ts';
 import type { Image } from './entries.ts';
-import { checkOtherManifests } from './other-manifests.ts';
+import { refuseOtherManifests } from './other-manifests.ts';
 import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
 import { KUSTOMIZATION } from './snippets.ts';
 
@@ -32,7 +32,8 @@ export async function checkOwnFiles(sites: Sites, site: Site, image: Image): Pro
   const path = join(folder, KUSTOMIZATION);
   if (!existsSync(path)) {
     const workload = site.workload && relative(folder, resolve(sites.folder, site.workload)).replaceAll(sep, '/');
-    return refuseOtherManifests(folder, `components: [${GENERATED}]`, [EXTRAS, ...(workload ? [workload] : [])]);
+    await refuseOtherManifests(folder, `components: [${GENERATED}]`, [EXTRAS, ...(workload ? [workload] : [])]);
+    return [];
   }
   const own = await readOwn(path);
   if (own === undefined) return [];
@@ -51,20 +52,6 @@ export async function checkOwnFiles(sites: Sites, site: Site, image: Image): Pro
       `has an entry of images for ${image.name}, which cannot be relied on: set image in ${sites.path} instead`,
   ];
   return warnings.filter((each) => each !== false).map((each) => `${path} ${each}`);
-}
-
-/**
- * Refuses a folder without a kustomization.yaml if it has manifests outside `generated` and the other subfolders.
- *
- * @param line what the user's kustomization.yaml must have
- */
-export async function refuseOtherManifests(
-  folder: string,
-  line: string,
-  subfolders: readonly string[] = [],
-): Promise<readonly string[]> {
-  const isOwn = (path: string): boolean => [GENERATED, ...subfolders].some((name) => path.startsWith(`${name}/`));
-  return checkOtherManifests(folder, isOwn, `write a ${KUSTOMIZATION} that lists them, and has "${line}"`);
 }
 
 /** Returns undefined for an invalid file, which Kustomize explains better. */

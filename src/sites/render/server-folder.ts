@@ -1,7 +1,7 @@
 /** Plans the folder that adds the agent to a site's server. */
 import { join } from 'node:path';
 import { invariant } from '../../base/invariant.ts';
-import { ExplainedError, printable, short } from '../../base/text.ts';
+import { short } from '../../base/text.ts';
 import { numericOrder } from '../../memberlist/verdict/order.ts';
 import { loadConfig } from '../../platform/config/load.ts';
 import { overridesWarnings } from '../../platform/config/overrides.ts';
@@ -10,18 +10,10 @@ import { version } from '../../platform/process/version.ts';
 import { overridesIn, podInput } from '../../preflight/settings.ts';
 import { CLUSTER_KINDS } from '../file/keys.ts';
 import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
-import type { Check } from '../server/choice.ts';
-import { componentIn, missingOption, OWN_COMPONENT } from './component.ts';
+import type { Check } from '../server/check.ts';
+import { componentIn, OWN_COMPONENT, optionsOf } from './component.ts';
 import { folderCopy } from './copies.ts';
-import {
-  agentEntries,
-  type Image,
-  optionsOf,
-  ownNamespaceEntry,
-  tlsRoute,
-  unpinned,
-  unsetNamespaceEntry,
-} from './entries.ts';
+import { agentEntries, type Image, ownNamespaceEntry, tlsRoute, unpinned, unsetNamespaceEntry } from './entries.ts';
 import type { Server } from './found-server.ts';
 import { type FolderPlan, HEADER } from './generated.ts';
 import { checkOwnFiles } from './own-files.ts';
@@ -44,9 +36,9 @@ export async function planServer(
 ): Promise<ServerPlan> {
   const folder = siteFolder(sites, site.id);
   const isHelm = site.workload === undefined;
-  const options = optionsOf({ ...site, isFlux: site.chart !== undefined && !isHelm });
+  const options = optionsOf(site);
   const copy = await folderCopy(site, join(folder, GENERATED), COMPONENT, OWN_COMPONENT);
-  const component = await usableComponent(copy.content, options);
+  const component = await componentIn(copy.content, options);
   const { newName, newTag, digest } = site.image;
   const image: Image = unpinned({ name: component.image, newName, newTag, digest }, component.release);
   const server = await serverOf(sites, site, image, build);
@@ -60,12 +52,12 @@ export async function planServer(
     entry({ kind: 'Component' }),
     // Kustomize's `namespace` would move a HelmRelease, and Flux would install the chart a second time.
     isHelm ? ownNamespaceEntry(site.namespace) : unsetNamespaceEntry(site.namespace),
-    agentEntries({ ...site, image, member, podPatches: server.podPatches }, resources, components),
+    agentEntries(site, { member, image, resources, components, podPatches: server.podPatches }),
   ];
   const files = new Map([...copy.files, ['overrides.yaml', HEADER + overrides.text]]);
-  if (server.label) files.set(`label/${KUSTOMIZATION}`, asGenerated(server.label));
-  if (route) files.set('route.yaml', asGenerated(route));
-  files.set(KUSTOMIZATION, asGenerated(kustomization.join('')));
+  if (server.label) files.set(`label/${KUSTOMIZATION}`, HEADER + server.label);
+  if (route) files.set('route.yaml', HEADER + route);
+  files.set(KUSTOMIZATION, HEADER + kustomization.join(''));
 
   const warnings = [
     ...copy.warnings,
@@ -76,28 +68,12 @@ export async function planServer(
   return { folder, ownKustomization: ownKustomization(isHelm), files, kept: copy.kept, server, warnings };
 }
 
-async function usableComponent(
-  folder: string,
-  options: readonly string[],
-): Promise<{ readonly image: string; readonly release: string }> {
-  const component = await componentIn(folder);
-  const missing = missingOption(folder, options);
-  if (component !== undefined && missing === undefined) return component;
-  const fact = component === undefined ? "is not Muster's component" : `has no folder ${missing}`;
-  throw new ExplainedError(printable(`${folder} ${fact}: restore it from Git, or set the site's image to ${version}`));
-}
-
 function keptWarning({ id, image }: Site, release: string): string {
   const fact = `${id} keeps its copies from ${short(release)}, because its image names ${image.release}`;
   // After a rollback the copies are newer than the image, which works. Older copies may lack what the image needs.
   const remedy =
     numericOrder(release, image.release) < 0 ? `. To update them, render with the command of ${image.release}` : '';
   return `${fact} and this command is ${version}${remedy}`;
-}
-
-/** Replaces the comments that invite the reader to edit a file of `muster sidecar`. */
-function asGenerated(text: string): string {
-  return HEADER + text.replaceAll(/^ *#.*\n/gm, '');
 }
 
 function ownKustomization(isHelm: boolean): string {

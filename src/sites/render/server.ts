@@ -1,33 +1,22 @@
 /** Finds a site's server: in the manifests of its Kustomize folder, in a HelmRelease there, or in a plain chart. */
+
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { printable, short } from '../../base/text.ts';
 import { InvalidManifests, type Manifest, parseManifests } from '../../manifests/manifests.ts';
-import { WORKLOAD } from '../../manifests/objects.ts';
 import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
-import { checkOfProbe, chooseWorkload, refuseWrongGuess, titleOf } from '../server/choice.ts';
-import { checkDoubts, headerNotes, workloadDoubts } from '../server/doubts.ts';
-import type { Remedies } from '../server/remedies.ts';
+import { checkOfProbe } from '../server/check.ts';
+import { chooseWorkload, refuseWrongGuess, titleOf } from '../server/choice.ts';
+import { doubtsOf } from '../server/doubts.ts';
 import { fluxServer, helmServer } from './chart.ts';
-import { type Image, podPatchesOf } from './entries.ts';
-import { LABEL, labelAdvice, type Server } from './found-server.ts';
+import type { Image } from './entries.ts';
+import { labelAdvice, type Server } from './found-server.ts';
 import { labelComponent } from './label.ts';
 import { EXTRAS, GENERATED, siteFolder } from './paths.ts';
+import { podPatchesOf } from './pod-patches.ts';
 import { KUSTOMIZATION } from './snippets.ts';
 
 const KUSTOMIZATION_NAMES = [KUSTOMIZATION, 'kustomization.yml', 'Kustomization'];
-const REMEDIES: Remedies = {
-  checkUrlName: 'cluster.serviceCheckUrl',
-  giveCheckUrl: 'set cluster.serviceCheckUrl',
-  correctCheckUrl: 'set cluster.serviceCheckUrl',
-  nameWorkload: `give your server ${LABEL}`,
-  nameWorkloadAmong: (titles) => `give ${LABEL} to exactly one of ${titles}`,
-  confirmWorkload: `confirm the choice with ${LABEL}`,
-  changeWorkload: `give your server ${LABEL}`,
-  giveUp: 'do not deploy this folder',
-  nameContainerAmong: (names) => `set cluster.serviceCheckUrl to the check of one of ${names}`,
-  confirmContainer: () => 'confirm the check by setting it there',
-};
 
 /**
  * Describes the server of a site.
@@ -85,10 +74,7 @@ function contains(folder: string, path: string): boolean {
 }
 
 function plainServer({ namespace, cluster }: Site, manifests: readonly Manifest[], text: string): Server {
-  const kinds = new Set(manifests.map(({ kind }) => kind));
-  if (kinds.has('HelmRelease') && kinds.isDisjointFrom(new Set(WORKLOAD.shape.kind.options)))
-    throw new InvalidManifests("it has a HelmRelease: name the chart's workload, as in chart: Deployment/dex");
-  const choice = chooseWorkload(manifests, undefined, REMEDIES);
+  const choice = chooseWorkload(manifests);
   const { workload } = choice;
   const title = titleOf(workload);
   const own = workload.metadata.namespace || namespace;
@@ -96,12 +82,7 @@ function plainServer({ namespace, cluster }: Site, manifests: readonly Manifest[
     throw new InvalidManifests(`${title} is in the namespace ${own}, but the site in ${namespace}`);
   const url = cluster.serviceCheckUrl;
   if (url !== undefined) refuseWrongGuess(choice, url);
-  const check = url === undefined ? checkOfProbe(choice, undefined) : { url };
-  const doubts = [
-    ...workloadDoubts(choice),
-    ...checkDoubts(choice, check, undefined),
-    ...labelAdvice(title, workload.metadata.labels),
-    ...headerNotes(check),
-  ];
-  return { title, label: labelComponent(workload, text), podPatches: podPatchesOf(workload, false), check, doubts };
+  const check = url === undefined ? checkOfProbe(choice) : { url };
+  const doubts = [...doubtsOf(choice, check), ...labelAdvice(title, workload.metadata.labels)];
+  return { title, label: labelComponent(workload, text), podPatches: podPatchesOf(workload), check, doubts };
 }

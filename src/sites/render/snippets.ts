@@ -21,9 +21,5 @@ export function indented(lines: string, spaces: number): string {
 }
 
 export function entry(value: object, ...comments: readonly string[]): string {
-  return commented(comments) + stringifyYaml(value);
-}
-
-export function commented(comments: readonly string[]): string {
-  return comments.map((comment) => `# ${comment}\n`).join('');
+  return comments.map((comment) => `# ${comment}\n`).join('') + stringifyYaml(value);
 }

@@ -7,13 +7,23 @@ import { CHECK_TIMEOUT_MS } from '../../checks/pod/server-checks.ts';
 import { AGENT_CONTAINER, containersOf, type Workload } from '../../manifests/objects.ts';
 import { checkedAddress } from '../../platform/config/self-check.ts';
 import { isLoopback } from '../../platform/net/address.ts';
-import { type Check, type Choice, listed, portsOf, titleOf } from './choice.ts';
+import { listed } from '../listed.ts';
+import type { Check } from './check.ts';
+import { type Choice, LABEL, portsOf, titleOf } from './choice.ts';
 import { settingWithPodAddress } from './pod-address.ts';
 
 const CHECK_TIMEOUT_S = CHECK_TIMEOUT_MS / 1_000;
 
-export function workloadDoubts(choice: Choice): readonly string[] {
-  return [...otherWorkloads(choice), ...otherKinds(choice), ...shiftedInitContainers(choice)];
+export function doubtsOf(choice: Choice, check: Check): readonly string[] {
+  return [
+    ...otherWorkloads(choice),
+    ...otherKinds(choice),
+    ...shiftedInitContainers(choice),
+    ...otherContainers(choice, check),
+    ...slowProbe(check),
+    ...podAddressOnly(choice.workload, check),
+    ...otherHeaders(check),
+  ];
 }
 
 function shiftedInitContainers({ workload }: Choice): readonly string[] {
@@ -25,35 +35,22 @@ function shiftedInitContainers({ workload }: Choice): readonly string[] {
   ];
 }
 
-function otherKinds({ workload, unsupported, remedies }: Choice): readonly string[] {
+function otherKinds({ workload, unsupported }: Choice): readonly string[] {
   if (unsupported.length === 0) return [];
   const fact = `the agent goes into ${titleOf(workload)}, as only a Deployment, StatefulSet or DaemonSet can get it`;
   const guides = 'docs/install/chart.md, or for a HelmRelease docs/install/helm-flux-argo.md';
-  const remedy = `If your server is among those, ${remedies.giveUp}, and see ${guides}`;
-  return [`${fact}. Passed over: ${listed(unsupported)}. ${remedy}. Otherwise ${remedies.confirmWorkload}`];
+  const remedy = `If your server is among those, do not deploy this folder, and see ${guides}`;
+  return [`${fact}. Passed over: ${listed(unsupported)}. ${remedy}. Otherwise confirm the choice with ${LABEL}`];
 }
 
-function otherWorkloads({ workload: chosen, passedOver, remedies }: Choice): readonly string[] {
+function otherWorkloads({ workload: chosen, passedOver }: Choice): readonly string[] {
   if (passedOver.length === 0) return [];
   const fact = `the agent goes into ${titleOf(chosen)}, the only workload with an HTTP, TCP or gRPC readiness probe`;
   const others = listed(passedOver.map(titleOf));
-  return [`${fact}. Passed over: ${others}. If that is wrong, ${remedies.changeWorkload}`];
+  return [`${fact}. Passed over: ${others}. If that is wrong, give your server ${LABEL}`];
 }
 
-/**
- * Returns warnings about the health check that the command has chosen.
- *
- * @param named the container that the user has named with `--container`
- */
-export function checkDoubts(choice: Choice, check: Check, named: string | undefined): readonly string[] {
-  return [
-    ...(named === undefined ? otherContainers(choice, check) : []),
-    ...slowProbe(check),
-    ...podAddressOnly(choice.workload, check),
-  ];
-}
-
-function otherContainers({ workload: { spec }, remedies }: Choice, { container: chosen }: Check): readonly string[] {
+function otherContainers({ workload: { spec } }: Choice, { container: chosen }: Check): readonly string[] {
   if (chosen === undefined) return [];
   const { containers } = spec.template.spec;
   const position = containers.findIndex(({ name }) => name === chosen);
@@ -65,8 +62,8 @@ function otherContainers({ workload: { spec }, remedies }: Choice, { container: 
   if (others.length === 0) return [];
   const names = listed(others.map(({ name }) => short(name)));
   const fact = `the agent checks the container ${short(chosen)}, the only one with an HTTP, TCP or gRPC readiness probe`;
-  const remedy = `If your server is among those, ${remedies.correctCheckUrl}, or it stays listed when it fails`;
-  return [`${fact}. Passed over: ${names}. ${remedy}. Otherwise ${remedies.confirmContainer(short(chosen))}`];
+  const remedy = 'If your server is among those, set cluster.serviceCheckUrl, or it stays listed when it fails';
+  return [`${fact}. Passed over: ${names}. ${remedy}. Otherwise confirm the check by setting it there`];
 }
 
 function slowProbe({ timeoutSeconds = 0 }: Check): readonly string[] {
@@ -91,8 +88,7 @@ function podAddressOnly({ spec }: Workload, check: Check): readonly string[] {
   });
 }
 
-/** Says which headers of the probe the agent's check lacks. */
-export function headerNotes({ otherHeaders = [] }: Check): readonly string[] {
-  const remedy = 'If your server needs it, set MUSTER_SERVICE_CHECK_HEADERS.';
-  return otherHeaders.slice(0, 10).map((name) => `The probe's header ${short(name)} was not copied. ${remedy}`);
+function otherHeaders({ otherHeaders: names = [] }: Check): readonly string[] {
+  const remedy = 'If your server needs it, set MUSTER_SERVICE_CHECK_HEADERS';
+  return names.slice(0, 10).map((name) => `the probe's header ${short(name)} was not copied. ${remedy}`);
 }

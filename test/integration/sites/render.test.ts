@@ -3,11 +3,13 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkS
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
+import { documents } from '../../helpers/cli/sidecar-manifests.ts';
 import { IMAGE, SitesFolder, siteKeys } from '../../helpers/sites/sites-folder.ts';
 
 const HELM = { chart: 'Deployment/dex', cluster: { serviceCheckUrl: 'http://127.0.0.1:5558/healthz' } };
 const GENERATED = 'sites/eu/generated';
 const CLEAN = { code: 0, stderr: '' };
+const CLAIM = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' } };
 
 async function rendered(keys: object = {}): Promise<SitesFolder> {
   const folder = new SitesFolder();
@@ -97,7 +99,7 @@ describe("the user's files", () => {
     expect(folder.read(`${GENERATED}/route.yaml`)).toBe('mine');
   });
 
-  test.each(['generated/overrides.yaml', 'generated/files.txt', 'generated', 'ingress.yaml', 'kustomization.yml'])(
+  test.each(['generated/overrides.yaml', 'generated/files.txt', 'generated'])(
     'with their %s in the way, no site is written',
     async (name) => {
       const folder = new SitesFolder();
@@ -108,6 +110,32 @@ describe("the user's files", () => {
       expect(folder.files()).toEqual(before);
     },
   );
+
+  test.each([
+    ['claim.yaml', documents(CLAIM)],
+    ['claim.json', JSON.stringify(CLAIM)],
+    ['windows.yml', `\uFEFF${documents(CLAIM).replaceAll('\n', '\r\n')}`],
+    ['conflict.yaml', `<<<<<<< HEAD\n${documents(CLAIM)}=======\n>>>>>>> main\n`],
+    ['flux-system/gotk-sync.yaml', documents(CLAIM)],
+    ['base/kustomization.yaml', 'resources: [../../base]'],
+    ['kustomization.yml', 'resources: [../base]'],
+    ['main.jsonnet', '[]'],
+  ])('a first kustomization.yaml is not written beside the manifest %s', async (name, text) => {
+    const folder = new SitesFolder();
+    folder.describe(HELM);
+    folder.put(`sites/eu/${name}`, text);
+    expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringContaining(`written: ${name}. `) });
+    expect(Object.keys(folder.files('sites/eu'))).toEqual([name]);
+  });
+
+  test('it is written beside files that nothing deploys', async () => {
+    const folder = new SitesFolder();
+    folder.describe(HELM);
+    folder.put('sites/eu/values.yaml', 'kind: StatefulSet');
+    folder.put('sites/eu/README.md', documents(CLAIM));
+    folder.put('sites/eu/.git/claim.yaml', documents(CLAIM));
+    expect(await folder.render()).toMatchObject(CLEAN);
+  });
 
   test('neither a link nor a line of files.txt leads outside the folder', async () => {
     const folder = await rendered();

@@ -1,36 +1,70 @@
 // @module-tag long
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
-import { agentsOf } from '../../helpers/node/agents.ts';
-import { ReleasedSidecar } from '../../helpers/released/released-sidecar.ts';
+import { cpSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
+import { version } from '../../../src/platform/process/version.ts';
+import { codeBlock } from '../../cluster/lab/manual.ts';
+import { releasesWith } from '../../helpers/released/saved-files.ts';
+import { SitesFolder } from '../../helpers/sites/sites-folder.ts';
 
 interface Manifest {
+  readonly kind: string;
   readonly data?: Readonly<Record<string, string>>;
 }
 
-const folderOf = (release: string): string => join('test/released', release, 'kustomization');
+const IMAGE = 'registry.example.com/muster';
+const OWN = 'apps/web/prod-ap';
+const UPGRADE = codeBlock('install/own-folders.md', 'Upgrade your folder', 'sh');
 
-test.for(ReleasedSidecar.all.filter(({ release }) => existsSync(folderOf(release))))(
-  "the folder that `muster sidecar` of $release wrote gives the same objects with today's component",
-  async (sidecar, context) => {
-    const render = async (component: string): Promise<readonly Manifest[]> => {
-      const folder = await agentsOf(context).directory();
-      await cp(folderOf(sidecar.release), folder, { recursive: true });
-      await cp(component, join(folder, 'muster'), { recursive: true });
-      const printed = execFileSync('kubectl', ['kustomize', join(folder, 'prod-ap')], { encoding: 'utf8' });
-      // The component sets the tag of the image, and no longer declares the gossip port.
-      const comparable = printed
-        .replaceAll(/(?<=example\.com\/muster):\S+/g, '')
-        .replace(/^ +- containerPort: 7946\n +name: muster-gossip\n/m, '');
-      return parseAllDocuments(comparable).map((each) => each.toJS() as Manifest);
-    };
-    const objects = await render('deploy/sidecar');
-    expect(objects).toMatchObject(await render(sidecar.path('component')));
-    const overrides = objects.flatMap(({ data }) => data?.['overrides.yaml'] ?? []);
-    expect(overrides).toEqual([expect.stringContaining('https://shop.ap.example.com')]);
-  },
-);
+const build = (path: string) => execFileSync('kubectl', ['kustomize', path], { encoding: 'utf8' });
+const objectsOf = (text: string) => parseAllDocuments(text).map((each) => each.toJS() as Manifest);
+const overridesIn = (text: string) => objectsOf(text).flatMap(({ data }) => data?.['overrides.yaml'] ?? []);
+
+/** The component sets the tag of the image, and no longer declares the gossip port. */
+const comparable = (text: string) =>
+  objectsOf(
+    text
+      .replaceAll(/(?<=example\.com\/muster):\S+/g, '')
+      .replace(/^ +- containerPort: 7946\n +name: muster-gossip\n/m, ''),
+  );
+
+function upgrade(folder: SitesFolder): void {
+  const npm = `mkdir global; ln -s ${resolve('.')} global/muster-mesh; npm() { echo global; }`;
+  execFileSync('bash', ['-ec', `${npm}\n${UPGRADE}`], { cwd: folder.at('.') });
+}
+
+describe.each(releasesWith('kustomization'))('the folder that `muster sidecar` of $release wrote', ({ path }) => {
+  function saved(): SitesFolder {
+    const folder = new SitesFolder();
+    cpSync(path, folder.at('apps/web'), { recursive: true });
+    cpSync(`${path}/../throwaway-sidecar/component`, folder.at('apps/web/muster'), { recursive: true });
+    return folder;
+  }
+
+  test("gives the same objects with today's image after the manual's upgrade", () => {
+    const folder = saved();
+    const before = build(folder.at(OWN));
+    upgrade(folder);
+    const after = build(folder.at(OWN));
+    expect(after).toContain(`image: ${IMAGE}:${version}\n`);
+    expect(comparable(after)).toMatchObject(comparable(before));
+    expect(overridesIn(after)).toEqual([expect.stringContaining('https://shop.ap.example.com')]);
+  });
+
+  test("then moves over to sites.yaml, and only the text of the overrides' ConfigMap changes", async () => {
+    const folder = saved();
+    upgrade(folder);
+    folder.put('base/web/server.yaml', folder.read(`${OWN}/server.yaml`));
+    folder.put('base/web/kustomization.yaml', 'resources: [server.yaml]');
+    const overrides = parse(folder.read(`${OWN}/overrides.yaml`));
+    const site = { context: 'prod-ap', host: 'muster.ap.example.com', ...overrides };
+    folder.describe({ image: `${IMAGE}:${version}`, workload: 'base/web', sites: { 'prod-ap': site } });
+    expect(await folder.render()).toMatchObject({ code: 0, stderr: '' });
+    const [own, moved] = [build(folder.at(OWN)), build(folder.at('sites/prod-ap'))];
+    const others = (text: string) => objectsOf(text).filter(({ kind }) => kind !== 'ConfigMap');
+    expect(others(moved)).toEqual(others(own));
+    expect(overridesIn(moved).map((text) => parse(text))).toEqual([overrides]);
+  });
+});

@@ -4,8 +4,7 @@ import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { runInProcess } from '../../helpers/cli/in-process.ts';
-import { container, documents, HEALTHZ, ingress, workload } from '../../helpers/cli/sidecar-manifests.ts';
+import { documents, HEALTHZ, ingress, workload } from '../../helpers/cli/sidecar-manifests.ts';
 import { runMuster } from '../../helpers/general/program.ts';
 import { IMAGE, SitesFolder, siteKeys } from '../../helpers/sites/sites-folder.ts';
 
@@ -289,47 +288,7 @@ describe('extras', () => {
   });
 });
 
-describe('moving over from a folder of muster sidecar changes only the ConfigMap', () => {
-  const SLOW = workload([HEALTHZ], { pod: { terminationGracePeriodSeconds: 65 } });
-
-  test.each<readonly [string, object, readonly string[]]>([
-    ['a port', {}, []],
-    ['a gateway', { gateway: 'infra/public' }, ['--gateway=infra/public']],
-  ])('with %s', async (_name, keys, flags) => {
-    const sites = { eu: siteKeys('eu', { host: 'muster.eu.example.com:443', ...keys }) };
-    const folder = withBase({ sites }, SLOW, ingress('/'));
-    const [dir, invitation] = [`--dir=${folder.at('acme')}`, folder.at('eu.yaml')];
-    await runInProcess(['init', 'acme', dir]);
-    await runInProcess([
-      'invite',
-      'eu',
-      dir,
-      '--host=muster.eu.example.com',
-      '--gossip-port=443',
-      '--output',
-      invitation,
-    ]);
-    const usual = ['--namespace=shop', '--service-url=https://login.eu.example.com', `--image=${IMAGE}`];
-    const paths = ['--workload', folder.at('base/server.yaml'), '--output', folder.at('apps/eu')];
-    expect(await runInProcess(['sidecar', invitation, ...paths, ...usual, ...flags])).toMatchObject({ code: 0 });
-    const [before, after] = [build(folder.at('apps/eu')), await builtSite(folder)];
-    expect(withoutOverrides(after)).toEqual(withoutOverrides(before));
-    const [was, is] = [before, after].map((objects) => {
-      const { metadata, data } = find(objects, 'ConfigMap/muster-agent-overrides');
-      return [metadata, parse(data?.['overrides.yaml'] ?? '')];
-    });
-    expect(is).toEqual(was);
-  });
-
-  test('with the folder of the last release, once it is upgraded', async () => {
-    const old = 'test/released/95ccc3a/kustomization/prod-ap';
-    const folder = withBase({ image: `registry.example.com/muster:${version}` });
-    cpSync(`${old}/server.yaml`, folder.at('base/server.yaml'));
-    cpSync(old, folder.at('apps/eu'), { recursive: true });
-    cpSync('deploy/sidecar', folder.at('apps/muster'), { recursive: true });
-    expect(withoutOverrides(await builtSite(folder))).toEqual(withoutOverrides(build(folder.at('apps/eu'))));
-  });
-
+describe('moving over to sites.yaml changes only the ConfigMap', () => {
   test('with a HelmRelease that had its post-renderer written by hand', async () => {
     const folder = withBase(FOR_CHART, release({ labels: LABELS }));
     const patch = '- { op: add, path: /metadata/labels/muster.internal~1sidecar, value: "true" }\n';
@@ -351,12 +310,6 @@ describe('moving over from a folder of muster sidecar changes only the ConfigMap
 });
 
 test.each<readonly [string, object, readonly object[]]>([
-  [
-    'to exactly one of deployment/api, deployment/web',
-    {},
-    ['api', 'web'].map((name) => workload([HEALTHZ], { metadata: { name } })),
-  ],
-  ['set cluster.serviceCheckUrl, such as', {}, [workload([container(undefined)])]],
   ['is in the namespace login, but the site in shop', {}, [workload([HEALTHZ], { metadata: { namespace: 'login' } })]],
   ["name the chart's workload", {}, [release()]],
   ['it has no HelmRelease', FOR_CHART, [WEB]],
