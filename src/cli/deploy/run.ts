@@ -66,7 +66,7 @@ async function deploy(site: Site, target: Target, flags: Flags, ended: AbortSign
   };
   const host = { showFindings, uninterrupted, helmLines: () => helmLines(target) };
   const passed = await resultOf(async () => {
-    const folders = await buildFolders(target, cluster.kubectl);
+    const folders = await buildFolders(target);
     return deploySite({ target, flags, folders, cluster, invocation: adminTerminal(COMMAND) }, host);
   });
   if (!passed.ok) return failed(COMMAND, passed.error);

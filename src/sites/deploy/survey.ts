@@ -1,12 +1,11 @@
 /** Gathers the facts about a site's folders and its cluster. Nothing here writes. */
-import { resolve } from 'node:path';
 import * as z from 'zod';
-import { ExplainedError, printable, short } from '../../base/text.ts';
+import { ExplainedError, short } from '../../base/text.ts';
 import { findSidecars, parseManifests } from '../../manifests/manifests.ts';
 import { LiveNamespace, refusalText } from '../../manifests/namespace.ts';
 import { type Answered, allowing, type KubernetesApi, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
 import { MEMBER_ANNOTATION } from '../../preflight/member.ts';
-import type { Kubectl } from '../kubectl.ts';
+import { type Kubectl, kustomize } from '../kubectl.ts';
 import { memberIn } from './invitation.ts';
 import {
   holdsCredentials,
@@ -47,11 +46,9 @@ export interface Survey extends ClusterFacts {
   readonly overrides: KubernetesObject | undefined;
 }
 
-export async function buildFolders(target: Target, kubectl: Kubectl): Promise<Folders> {
-  const build = async (folder: string): Promise<readonly Rendered[]> =>
-    renderedIn(await kubectl.run(`${printable(folder)} cannot be built`, ['kustomize', resolve(folder)]));
-  const server = await build(target.folder);
-  const extras = target.extras === undefined ? [] : await build(target.extras);
+export async function buildFolders(target: Target): Promise<Folders> {
+  const server = renderedIn(await kustomize(target.folder));
+  const extras = target.extras === undefined ? [] : renderedIn(await kustomize(target.extras));
   const [sidecar] = findSidecars(parseManifests(textOf(server)));
   const hasRelease = sidecar?.isPatch === true;
   if (sidecar === undefined || hasRelease) return { server, extras, workload: target.helm, hasRelease };

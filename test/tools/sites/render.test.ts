@@ -328,3 +328,12 @@ test("Kustomize's own error is shown", async () => {
   folder.put('base/kustomization.yaml', 'resources: [sevrer.yaml]');
   expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringMatching(/failed: .*sevrer\.yaml/) });
 });
+
+test("Kustomize's error does not repeat a Secret", async () => {
+  const folder = withBase({}, WEB);
+  const patch = stringify({ kind: 'Secret', stringData: { password: 'hunter2' } });
+  folder.put('base/kustomization.yaml', stringify({ resources: ['server.yaml'], patches: [{ patch }] }));
+  const { code, stderr } = await folder.render();
+  expect([code, stderr]).toEqual([1, expect.stringContaining('(not shown)')]);
+  expect(stderr).not.toContain('hunter2');
+});

@@ -3,7 +3,6 @@ import { changeLines, changesOf } from '../../../src/sites/deploy/changes.ts';
 import { harmsOf } from '../../../src/sites/deploy/harms.ts';
 import { holdsCredentials, type KubernetesObject } from '../../../src/sites/deploy/objects.ts';
 import { ownerOf, rolloutOf } from '../../../src/sites/deploy/workload.ts';
-import { shownError } from '../../../src/sites/kubectl.ts';
 
 const DONE: object = { observedGeneration: 1, conditions: [{ type: 'Progressing', reason: 'NewReplicaSetAvailable' }] };
 const AGENT = { name: 'muster', image: 'muster:2' };
@@ -102,15 +101,6 @@ test('the change of a Secret names the entries, and shows no value', () => {
   const text = changeLines({ before, after: after as KubernetesObject }).join('\n');
   expect(text).toMatch(/^ {2}\+ +password: .*new value/m);
   expect(text).not.toMatch(/b2xk|bmV3|cm9v/);
-});
-
-test.each([
-  'Error from server: error when applying patch:\n{"stringData":{"password":"hunter2"}}\nto:\nName: "db"',
-  'The request is invalid: patch: Invalid value: "map[stringData:map[password:hunter2]]": cannot convert "db"',
-  'Secret "db" is invalid: patch: Invalid value: "{\\"stringData\\":{\\"password\\":\\"hunter2\\"}}": bad',
-])("kubectl's error does not repeat an object: %#", (stderr) => {
-  expect(shownError(stderr)).toContain('(not shown)');
-  expect(shownError(stderr)).not.toContain('hunter2');
 });
 
 test.each<[object, string | undefined]>([
