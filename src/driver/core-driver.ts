@@ -4,12 +4,10 @@ import type { Input } from '../gossip/contract/input.ts';
 import type { GossipCore } from '../gossip/core.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Validity } from '../platform/security/certificate.ts';
+import { MAX_TIMER_MS } from '../platform/timers/limits.ts';
 import type { Clock } from './clock.ts';
 import type { ObservationChanges, OwnMetadata } from './own-metadata.ts';
 import type { Recorder } from './recorder.ts';
-
-/** The longest delay of a Node.js timer. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface CoreDriverOptions {
   readonly clock: Clock;

@@ -1,8 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { MAX_TIMER_MS } from '../../platform/timers/limits.ts';
 import { type Authentication, ownSession } from './authenticator.ts';
-
-/** The longest delay that a timer of Node.js accepts. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Closes the connection of a request in progress when its credential is withdrawn or expires, or its session ends. A
