@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { type Finding, warning } from '../base/finding.ts';
 import { ok } from '../base/result.ts';
 import { ExplainedError } from '../base/text.ts';
 import {
@@ -71,9 +70,3 @@ export class LiveNamespace {
 export function refusalText({ detail, message }: KubernetesProblem): string {
   return (detail ?? message).replace(/^pods? "[^"]*" is (?:forbidden|invalid): /i, '');
 }
-
-/**
- * Returns the finding for a check that `--cluster` asked for but that could not run. It is a warning, so that it does
- * not look like a pass.
- */
-export const unchecked = (what: string, reason: string): Finding => warning(what, `not checked: ${reason}`);

@@ -9,6 +9,8 @@ export const AGENT_CONTAINER = 'muster';
 export const SIDECAR_LABEL = 'muster.internal/sidecar';
 /** This label marks the Service by which other clusters reach the agent. */
 export const INBOUND_LABEL = 'muster.internal/inbound';
+/** This annotation of the overrides' ConfigMap records whose folder it is, as `MESH/ID`. */
+export const MEMBER_ANNOTATION = 'muster.internal/member';
 export const POLICY_API = 'networking.k8s.io/v1';
 
 export const listOf = <Item extends z.ZodType>(item: Item): z.ZodDefault<z.ZodArray<Item>> => z.array(item).default([]);

@@ -6,7 +6,7 @@
 import { type Finding, notChecked, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
 import type { Manifest } from '../manifests/manifests.ts';
-import { type LiveNamespace, refusalText, unchecked } from '../manifests/namespace.ts';
+import { type LiveNamespace, refusalText } from '../manifests/namespace.ts';
 import {
   AGENT_CONTAINER,
   agentIn,
@@ -20,9 +20,9 @@ import {
   type Workload,
   withoutAgent,
 } from '../manifests/objects.ts';
-import { withResourcesPatch } from '../manifests/patch.ts';
 import { SERVICE_ACCOUNT } from '../platform/kubernetes/access.ts';
 import { type Answered, isTemporary } from '../platform/kubernetes/client.ts';
+import { unchecked, withResourcesPatch } from './findings.ts';
 import type { NextPod } from './quota.ts';
 import { type Comparison, checkReservation, estimated } from './reservation.ts';
 import {

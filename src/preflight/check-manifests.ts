@@ -8,7 +8,7 @@ import {
   InvalidManifests,
   parseManifests,
 } from '../manifests/manifests.ts';
-import { LiveNamespace, refusalText, unchecked } from '../manifests/namespace.ts';
+import { LiveNamespace, refusalText } from '../manifests/namespace.ts';
 import {
   AUTOSCALER,
   agentIn,
@@ -21,6 +21,7 @@ import {
 import type { KubernetesApi } from '../platform/kubernetes/client.ts';
 import { checkAdmission } from './admission.ts';
 import type { Surroundings } from './agent-input.ts';
+import { unchecked } from './findings.ts';
 import { checkServiceType } from './gossip-port.ts';
 import { checkHelmFolder } from './helm-folder.ts';
 import { checkImage } from './image.ts';

@@ -5,8 +5,8 @@
 
 import { type Finding, warning } from '../base/finding.ts';
 import type { PodManifest, Sidecar } from '../manifests/objects.ts';
-import { withAgentPatch } from '../manifests/patch.ts';
 import type { Draft } from '../platform/config/draft.ts';
+import { withAgentPatch } from './findings.ts';
 
 export const DRAIN_VARIABLE = 'MUSTER_DRAIN_TIMEOUT';
 const DEFAULT_GRACE_SECONDS = 30;

@@ -1,13 +1,10 @@
 import { type Finding, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
-import { OBJECT, type Sidecar } from '../manifests/objects.ts';
+import { MEMBER_ANNOTATION, OBJECT, type Sidecar } from '../manifests/objects.ts';
 import { readSettings } from '../platform/config/read.ts';
 import { SETTING_LIST } from '../platform/config/settings.ts';
 import { agentEnvironment, mountedFile, type Surroundings } from './agent-input.ts';
 import { podInput } from './settings.ts';
-
-/** This annotation of the overrides' ConfigMap records whose folder it is, as `MESH/ID`. */
-export const MEMBER_ANNOTATION = 'muster.internal/member';
 
 const CONFIG_MAP = OBJECT.pick({ metadata: true });
 

@@ -1,4 +1,5 @@
 /** The checks that need only the pod template and the agent's settings. */
+
 import { posix } from 'node:path';
 import { type Finding, problem, warning } from '../base/finding.ts';
 import { short } from '../base/text.ts';
@@ -10,8 +11,8 @@ import {
   type Sidecar,
   type Workload,
 } from '../manifests/objects.ts';
-import { withAgentPatch } from '../manifests/patch.ts';
 import type { Draft } from '../platform/config/draft.ts';
+import { withAgentPatch } from './findings.ts';
 import { checkGracePeriod } from './grace-period.ts';
 import { hasTooLittleMemory, LEAST_MEMORY } from './resources.ts';
 

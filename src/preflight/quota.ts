@@ -1,10 +1,11 @@
 /** Computes whether the ResourceQuotas have room for the whole rollout. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { type Finding, problem } from '../base/finding.ts';
 import { ok } from '../base/result.ts';
 import { counted, short } from '../base/text.ts';
 import type { Manifest } from '../manifests/manifests.ts';
-import { type LiveNamespace, refusalText, unchecked } from '../manifests/namespace.ts';
+import { type LiveNamespace, refusalText } from '../manifests/namespace.ts';
 import {
   AGENT_CONTAINER,
   type Container,
@@ -17,8 +18,8 @@ import {
   WORKLOAD,
   type Workload,
 } from '../manifests/objects.ts';
-import { withResourcesPatch } from '../manifests/patch.ts';
 import type { Answered } from '../platform/kubernetes/client.ts';
+import { unchecked, withResourcesPatch } from './findings.ts';
 import { amountOf, COMPUTE, podAmount, quantityOf, SUGGESTED_CPU_LIMIT } from './resources.ts';
 
 const WHAT = 'quota';

@@ -1,4 +1,5 @@
 /** Checks that the agent lowers neither the pod's requests nor its QoS class. */
+
 import { type Finding, problem, warning } from '../base/finding.ts';
 import {
   AGENT_CONTAINER,
@@ -11,7 +12,8 @@ import {
   type Workload,
   withoutAgent,
 } from '../manifests/objects.ts';
-import { type Operation, POD_SPEC, withPatch, withResourcesPatch } from '../manifests/patch.ts';
+import { type Operation, POD_SPEC } from '../manifests/patch.ts';
+import { withPatch, withResourcesPatch } from './findings.ts';
 import {
   COMPUTE,
   isGuaranteed,

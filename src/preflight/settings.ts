@@ -1,11 +1,11 @@
 /** Validates the agent's variables, Secret and overrides with the agent's own readers. */
+
 import { unixMillis } from '../base/brands.ts';
 import { type Finding, notChecked, problem, warning } from '../base/finding.ts';
 import { invariant } from '../base/invariant.ts';
 import { isPem } from '../base/secrets.ts';
 import { short } from '../base/text.ts';
 import { lastValidTime } from '../directives/renewed-certificate.ts';
-import { unchecked } from '../manifests/namespace.ts';
 import type { Sidecar } from '../manifests/objects.ts';
 import type { Draft } from '../platform/config/draft.ts';
 import type { EffectiveConfig } from '../platform/config/effective.ts';
@@ -27,6 +27,7 @@ import { isLoopback, isUnspecified } from '../platform/net/address.ts';
 import { validityOf } from '../platform/security/certificate.ts';
 import { parseCertificates, parseCredentials } from '../platform/security/credentials.ts';
 import { agentEnvironment, type MountedFile, mountedFile, type Surroundings } from './agent-input.ts';
+import { unchecked } from './findings.ts';
 import { checkGossipPort } from './gossip-port.ts';
 import { portsOfProbedPath, probedPaths, serverPorts } from './pod.ts';
 

@@ -3,8 +3,8 @@ import * as z from 'zod';
 import { ExplainedError, short } from '../../base/text.ts';
 import { findSidecars, parseManifests } from '../../manifests/manifests.ts';
 import { LiveNamespace, refusalText } from '../../manifests/namespace.ts';
+import { MEMBER_ANNOTATION } from '../../manifests/objects.ts';
 import { type Answered, allowing, type KubernetesApi, NOT_FOUND, parsed } from '../../platform/kubernetes/client.ts';
-import { MEMBER_ANNOTATION } from '../../preflight/member.ts';
 import { type Kubectl, kustomize } from '../kubectl.ts';
 import { memberIn } from './invitation.ts';
 import {

@@ -1,6 +1,7 @@
 /** Generates the entries of a site's kustomization.yaml, and its route. */
+
+import { MEMBER_ANNOTATION } from '../../manifests/objects.ts';
 import { formatOperation } from '../../manifests/patch.ts';
-import { MEMBER_ANNOTATION } from '../../preflight/member.ts';
 import type { Site } from '../file/sites.ts';
 import { entry, indented, patch, patchesEntry } from './snippets.ts';
 
