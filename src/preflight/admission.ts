@@ -58,7 +58,7 @@ export async function checkAdmission(
     findings.push(notChecked('account', 'it does not exist yet, so the dry run used the default service account'));
   }
   const { finding, trial } = await judge(first, sidecar, ranges, live);
-  findings.push(finding, ...checkReservation(sidecar.workload, await compare(trial, ranges, live)));
+  findings.push(finding, ...(await checkReservation(sidecar.workload, await compare(trial, ranges, live))));
   if (manifests.some(({ kind }) => kind === 'LimitRange' || kind === 'ResourceQuota')) {
     findings.push(notChecked(WHAT, 'a LimitRange or ResourceQuota of the input counts only once it is applied'));
   }

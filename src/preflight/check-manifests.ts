@@ -91,7 +91,7 @@ export async function checkManifests(text: string, { namespace: flag, cluster }:
   const added = manifests.filter(({ kind }) => kind === 'NetworkPolicy').map((each) => fieldsOf(NETWORK_POLICY, each));
   findings.push(...checkPolicies(sidecar, flows, policies.ok ? [...policies.value, ...added] : added, labels));
   if (live === undefined) {
-    findings.push(...checkReservation(workload, estimated(workload.spec.template, [])));
+    findings.push(...(await checkReservation(workload, estimated(workload.spec.template, []))));
     const skipped = notChecked('admission', 'quotas, LimitRanges, policies and service meshes need --cluster');
     return [...findings, ...checkIstio(workload.spec.template, flows, labels, false), skipped];
   }

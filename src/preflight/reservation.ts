@@ -12,6 +12,7 @@ import {
   type Workload,
   withoutAgent,
 } from '../manifests/objects.ts';
+import { ownMemoryLimit } from '../manifests/own-component.ts';
 import { type Operation, POD_SPEC } from '../manifests/patch.ts';
 import { withPatch, withResourcesPatch } from './findings.ts';
 import {
@@ -79,7 +80,10 @@ function withDefaults(pod: PodManifest, ranges: readonly ContainerLimit[]): PodM
   return { ...pod, spec: { ...spec, resources: { ...own, requests: Object.fromEntries(requests) } } };
 }
 
-export function checkReservation(workload: Workload, { before, after, isConfirmed }: Comparison): readonly Finding[] {
+export async function checkReservation(
+  workload: Workload,
+  { before, after, isConfirmed }: Comparison,
+): Promise<readonly Finding[]> {
   const falls = COMPUTE.flatMap((resource) => {
     const [from, to] = [podAmount(before, 'requests', resource), podAmount(after, 'requests', resource)];
     return to < from ? [`${resource} from ${quantityOf(resource, from)} to ${quantityOf(resource, to)}`] : [];
@@ -92,7 +96,7 @@ export function checkReservation(workload: Workload, { before, after, isConfirme
     return [{ ...finding, text: `${text}, state the requests of every container but ${AGENT_CONTAINER} yourself` }];
   }
   if (!isPodGuaranteed(before) || isPodGuaranteed(after)) return [];
-  const limits = { cpu: SUGGESTED_CPU_LIMIT, memory: '512Mi', ...agentIn(after)?.resources?.limits };
+  const limits = { cpu: SUGGESTED_CPU_LIMIT, memory: await ownMemoryLimit(), ...agentIn(after)?.resources?.limits };
   const text = 'falls from Guaranteed to Burstable, so a full node may evict the pod earlier. To keep it';
   return [withResourcesPatch(warning('QoS class', text), workload, { requests: limits, limits })];
 }

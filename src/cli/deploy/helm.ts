@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { isSea } from 'node:sea';
 import { shellWord } from '../../admin/invitation/advice.ts';
 import { printable } from '../../base/text.ts';
+import { OWN_COMPONENT } from '../../manifests/own-component.ts';
 import { helmPreflight } from '../../preflight/helm-folder.ts';
 import { kubectlCommand, type Target } from '../../sites/deploy/target.ts';
-import { OWN_COMPONENT } from '../../sites/render/component.ts';
 import { GENERATED } from '../../sites/render/paths.ts';
 
 /** Returns the commands that deploy a site with plain Helm, in lines that are safe to print. */

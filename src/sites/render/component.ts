@@ -1,18 +1,11 @@
 /** Describes Muster's Kustomize component, which adds the agent, and its options. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ExplainedError, printable } from '../../base/text.ts';
 import { readIfExists } from '../../platform/files/read.ts';
 import { version } from '../../platform/process/version.ts';
 import type { Site } from '../file/sites.ts';
 import { KUSTOMIZATION } from './snippets.ts';
-
-/**
- * The folder of the Kustomize component that comes with this program. The relative path is the same in the sources and
- * in a build.
- */
-export const OWN_COMPONENT = fileURLToPath(new URL('../../../deploy/sidecar', import.meta.url));
 
 interface Component {
   /** The name of the agent's image in the component, which `images` in a kustomization replaces. */

@@ -1,7 +1,9 @@
 /** Plans the folder that adds the agent to a site's server. */
+
 import { join } from 'node:path';
 import { invariant } from '../../base/invariant.ts';
 import { short } from '../../base/text.ts';
+import { OWN_COMPONENT } from '../../manifests/own-component.ts';
 import { numericOrder } from '../../memberlist/verdict/order.ts';
 import { loadConfig } from '../../platform/config/load.ts';
 import { overridesWarnings } from '../../platform/config/overrides.ts';
@@ -11,7 +13,7 @@ import { overridesIn, podInput } from '../../preflight/settings.ts';
 import { CLUSTER_KINDS } from '../file/keys.ts';
 import { InvalidSites, type Site, type Sites } from '../file/sites.ts';
 import type { Check } from '../server/check.ts';
-import { componentIn, OWN_COMPONENT, optionsOf } from './component.ts';
+import { componentIn, optionsOf } from './component.ts';
 import { folderCopy } from './copies.ts';
 import { agentEntries, type Image, ownNamespaceEntry, tlsRoute, unpinned, unsetNamespaceEntry } from './entries.ts';
 import type { Server } from './found-server.ts';

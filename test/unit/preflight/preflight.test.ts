@@ -15,7 +15,12 @@ import { ingress as ingressFor } from '../../helpers/cli/sidecar-manifests.ts';
 import { type MadeCertificate, makeCertificate } from '../../helpers/platform/certificates.ts';
 
 const PATCH = parse(readFileSync('deploy/sidecar/patch.yaml', 'utf8')) as {
-  spec: { template: { metadata: object; spec: { initContainers: [{ env: object[] }] } } };
+  spec: {
+    template: {
+      metadata: object;
+      spec: { initContainers: [{ env: object[]; resources: { limits: { memory: string } } }] };
+    };
+  };
 };
 
 interface Changes {
@@ -660,4 +665,10 @@ test('preflight looks for the objects of a HelmRelease in its target namespace',
   const metadata = { name: 'web', namespace: 'flux-system' };
   const release = { ...RELEASE, metadata, spec: { ...RELEASE.spec, targetNamespace: 'shop' } };
   expect(await report(yaml(release, overrides('cluster: {}')))).toMatch(/^ok +overrides/m);
+});
+
+test("the patch that keeps a pod Guaranteed gives an agent without limits the component's memory limit", async () => {
+  const [{ resources }] = PATCH.spec.template.spec.initContainers;
+  const printed = await report(yaml(web({ server: GUARANTEED, agent: { resources: {} } })));
+  expect(printed).toContain(`"limits":{"cpu":"500m","memory":"${resources.limits.memory}"}`);
 });
