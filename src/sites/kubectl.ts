@@ -15,6 +15,12 @@ const MAX_LINES = 10;
 const MAX_LINE_LENGTH = 600;
 /** Matches an object or a patch that kubectl repeats in an error. It may be one of the user's Secrets. */
 const REPEATED_OBJECT = /^\{.*|"(?:map\[|\{).*"|&?\{?map\[.*\]\}?/gm;
+/** These match the patches and literals of a kustomization.yaml, which Kustomize repeats if it cannot use them. */
+const REPEATED_SETTINGS = [
+  /(?<=with config: )`.*?\n`/gs,
+  /(?<=(?:patch from|target for (?:JSON )?patch) )(?!\[path: ").+/gs,
+  /(?<=literal sources ).+?(?=, expected key=value|$)/gs,
+];
 
 /** The standard output of kubectl, or the lines that say why it failed, safe to print. */
 type Outcome = Result<string, readonly string[]>;
@@ -75,8 +81,10 @@ async function execute(args: readonly string[], input: string, timeout: number):
 
 /** Returns the lines of kubectl's error, without its warnings, secrets, and any object that it repeats. */
 export function errorLines(stderr: string): readonly string[] {
+  let text = stderr;
+  for (const repeated of [...REPEATED_SETTINGS, REPEATED_OBJECT]) text = text.replaceAll(repeated, NOT_SHOWN);
   // Secrets are removed before the text is split, because a key spans several lines.
-  return withoutSecrets(stderr.replaceAll(REPEATED_OBJECT, NOT_SHOWN))
+  return withoutSecrets(text)
     .split(/\r?\n/)
     .filter((line) => line.trim() !== '' && !/^(?:# )?Warning: |^command terminated with exit code/.test(line))
     .slice(0, MAX_LINES)

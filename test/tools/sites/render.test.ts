@@ -329,11 +329,14 @@ test("Kustomize's own error is shown", async () => {
   expect(await folder.render()).toMatchObject({ code: 1, stderr: expect.stringMatching(/failed: .*sevrer\.yaml/) });
 });
 
-test("Kustomize's error does not repeat a Secret", async () => {
+test.each([
+  ['unable to parse', { patches: [{ patch: stringify({ kind: 'Secret', stringData: { password: 'hunter2' } }) }] }],
+  ['must specify a target', { patches: [{ patch: '- { op: add, path: /stringData/a, value: hunter2 }' }] }],
+  ['expected key=value', { secretGenerator: [{ name: 'db', literals: ['password=hunter2', 'hunter2'] }] }],
+])('Kustomize\'s error "%s" repeats no secret of the kustomization.yaml', async (cause, fields) => {
   const folder = withBase({}, WEB);
-  const patch = stringify({ kind: 'Secret', stringData: { password: 'hunter2' } });
-  folder.put('base/kustomization.yaml', stringify({ resources: ['server.yaml'], patches: [{ patch }] }));
+  folder.put('base/kustomization.yaml', stringify({ resources: ['server.yaml'], ...fields }));
   const { code, stderr } = await folder.render();
-  expect([code, stderr]).toEqual([1, expect.stringContaining('(not shown)')]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining(cause)]);
   expect(stderr).not.toContain('hunter2');
 });

@@ -3,6 +3,8 @@ import { errorLines } from '../../../src/sites/kubectl.ts';
 
 test.each([
   'Error from server: error when applying patch:\n{"stringData":{"password":"hunter2"}}\nto:\nName: "db"',
+  // This is how Kustomize 5.0 repeats the file of a patch.
+  'error: unable to parse SM or JSON patch from [kind: Secret\nstringData:\n  password: hunter2\n]',
   'The request is invalid: patch: Invalid value: "map[stringData:map[password:hunter2]]": cannot convert "db"',
   'Secret "db" is invalid: patch: Invalid value: "{\\"stringData\\":{\\"password\\":\\"hunter2\\"}}": bad',
 ])("kubectl's error does not repeat an object: %#", (stderr) => {
