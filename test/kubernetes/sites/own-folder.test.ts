@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
 import { codeBlock } from '../../cluster/lab/manual.ts';
+import { siteKeys } from '../../helpers/sites/sites-folder.ts';
 import { sharedApiServer } from '../lab/shared-api-server.ts';
 import { Checkout } from './checkout.ts';
 
@@ -10,11 +11,14 @@ import { Checkout } from './checkout.ts';
 
 const SAVED = resolve('test/released/2bb0e6b');
 const IMAGE = 'registry.example.com/muster';
-/** The keys of the site that say what the saved folder says. */
-const SITE = {
-  context: 'prod-ap',
-  host: 'muster.ap.example.com',
-  cluster: { serviceUrl: 'https://shop.ap.example.com', labels: { env: 'prod' }, prefer: 'role=primary' },
+/** `prod-ap` says what the saved folder says, and `eu` has the label that it prefers. */
+const SITES = {
+  'prod-ap': {
+    context: 'prod-ap',
+    host: 'muster.ap.example.com',
+    cluster: { serviceUrl: 'https://shop.ap.example.com', labels: { env: 'prod' }, prefer: 'role=primary' },
+  },
+  eu: siteKeys('eu', {}, { labels: { role: 'primary' } }),
 };
 
 test('the saved folder is applied, changed and upgraded, and then moves over without a restart', async () => {
@@ -53,7 +57,7 @@ test('the saved folder is applied, changed and upgraded, and then moves over wit
     await field('secret/muster-agent', '.data'),
   ];
   const before = await kept();
-  const sites = { mesh: 'acme', image: `${IMAGE}:${version}`, namespace, workload: 'base', sites: { 'prod-ap': SITE } };
+  const sites = { mesh: 'acme', image: `${IMAGE}:${version}`, namespace, workload: 'base', sites: SITES };
   checkout.write('sites.yaml', stringify(sites));
   await run('cp apps/web/prod-ap/server.yaml base/web.yaml; muster render');
   const { text } = await checkout.attempt(block('Move over to sites.yaml'));

@@ -7,7 +7,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
 import { codeBlock } from '../../cluster/lab/manual.ts';
 import { releasesWith } from '../../helpers/released/saved-files.ts';
-import { SitesFolder } from '../../helpers/sites/sites-folder.ts';
+import { SitesFolder, siteKeys } from '../../helpers/sites/sites-folder.ts';
 
 interface Manifest {
   readonly kind: string;
@@ -60,7 +60,8 @@ describe.each(releasesWith('kustomization'))('the folder that `muster sidecar` o
     folder.put('base/web/kustomization.yaml', 'resources: [server.yaml]');
     const overrides = parse(folder.read(`${OWN}/overrides.yaml`));
     const site = { context: 'prod-ap', host: 'muster.ap.example.com', ...overrides };
-    folder.describe({ image: `${IMAGE}:${version}`, workload: 'base/web', sites: { 'prod-ap': site } });
+    const sites = { 'prod-ap': site, eu: siteKeys('eu', {}, { labels: { role: 'primary' } }) };
+    folder.describe({ image: `${IMAGE}:${version}`, workload: 'base/web', sites });
     expect(await folder.render()).toMatchObject({ code: 0, stderr: '' });
     const [own, moved] = [build(folder.at(OWN)), build(folder.at('sites/prod-ap'))];
     const others = (text: string) => objectsOf(text).filter(({ kind }) => kind !== 'ConfigMap');
