@@ -20,6 +20,7 @@ const UPGRADE = codeBlock('install/own-folders.md', 'Upgrade your folder', 'sh')
 
 const build = (path: string) => execFileSync('kubectl', ['kustomize', path], { encoding: 'utf8' });
 const objectsOf = (text: string) => parseAllDocuments(text).map((each) => each.toJS() as Manifest);
+const withoutOverrides = (text: string) => objectsOf(text).filter(({ kind }) => kind !== 'ConfigMap');
 const overridesIn = (text: string) => objectsOf(text).flatMap(({ data }) => data?.['overrides.yaml'] ?? []);
 
 /** The component sets the tag of the image, and no longer declares the gossip port. */
@@ -64,8 +65,7 @@ describe.each(releasesWith('kustomization'))('the folder that `muster sidecar` o
     folder.describe({ image: `${IMAGE}:${version}`, workload: 'base/web', sites });
     expect(await folder.render()).toMatchObject({ code: 0, stderr: '' });
     const [own, moved] = [build(folder.at(OWN)), build(folder.at('sites/prod-ap'))];
-    const others = (text: string) => objectsOf(text).filter(({ kind }) => kind !== 'ConfigMap');
-    expect(others(moved)).toEqual(others(own));
+    expect(withoutOverrides(moved)).toEqual(withoutOverrides(own));
     expect(overridesIn(moved).map((text) => parse(text))).toEqual([overrides]);
   });
 });

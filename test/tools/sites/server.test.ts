@@ -51,21 +51,22 @@ const object = (kind: string, fields: object = {}) => ({
   ...fields,
 });
 
-test.each<readonly [string, string, object?]>([
-  ['to exactly one of deployment/api, deployment/web', documents(named('api', HEALTHZ), named('web', HEALTHZ))],
+test.each<readonly [string, string, object]>([
+  ['to exactly one of deployment/api, deployment/web', documents(named('api', HEALTHZ), named('web', HEALTHZ)), {}],
   [
     'to exactly one of deployment/api, deployment/db',
     documents(labelled('api', HEALTHZ), labelled('db', SERVER), CACHE),
+    {},
   ],
   ['belongs to deployment/web, but only deployment/cache', documents(named('web', SERVER), CACHE), CHECK],
-  ['to the check of one of web, proxy', BOTH],
-  ['set cluster.serviceCheckUrl, such as', UNPROBED],
-  ['has no port "http"', web(container({ tcpSocket: { port: 'http' } }))],
-  ['serviceCheckHost', web(container({ httpGet: { port: 1, httpHeaders: [{ name: 'Host', value: 'a\nb' }] } }))],
-  ['no Deployment', documents(object('Service'))],
-  ['cannot go into rollout/web', documents(ROLLOUT, named('cache', container(undefined)))],
-  ['cannot go into rollout/web', documents(ROLLOUT, CACHE, named('db', HEALTHZ))],
-])('it writes nothing, and says: %s', async (message, manifest, cluster = {}) => {
+  ['to the check of one of web, proxy', BOTH, {}],
+  ['set cluster.serviceCheckUrl, such as', UNPROBED, {}],
+  ['has no port "http"', web(container({ tcpSocket: { port: 'http' } })), {}],
+  ['serviceCheckHost', web(container({ httpGet: { port: 1, httpHeaders: [{ name: 'Host', value: 'a\nb' }] } })), {}],
+  ['no Deployment', documents(object('Service')), {}],
+  ['cannot go into rollout/web', documents(ROLLOUT, named('cache', container(undefined))), {}],
+  ['cannot go into rollout/web', documents(ROLLOUT, CACHE, named('db', HEALTHZ)), {}],
+])('it writes nothing, and says: %s', async (message, manifest, cluster) => {
   const { code, stderr, folder } = await render(manifest, cluster);
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
   expect(existsSync(folder.at('sites'))).toBe(false);
