@@ -82,7 +82,8 @@ test('a List as kubectl prints it can be applied, and applied again', async () =
 
 test("Helm: Muster's objects reach the workload's namespace, and the chart's objects keep theirs", async () => {
   const cluster = { serviceCheckUrl: 'http://127.0.0.1:8080/healthz', serviceMaintenance: 'new database' };
-  const keys = { namespace: 'auth', workload: undefined, chart: 'Deployment/web', readers: true, cluster };
+  const sites = { eu: siteKeys('eu', {}, cluster) };
+  const keys = { namespace: 'auth', workload: undefined, chart: 'Deployment/web', readers: true, sites };
   const site = new OneSite(server, '', keys);
   const web = workload([HEALTHZ], { metadata: { namespace: 'auth', labels: { app: 'web' } } });
   site.put('chart/Chart.yaml', '{ apiVersion: v2, name: web, version: 1.0.0 }');
