@@ -1,55 +1,47 @@
-import {
-  appendFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { appendFileSync, cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { version } from '../../../src/platform/process/version.ts';
-import { codeBlock, commandsInComments, OWN_FOLDER, sidecarExample } from '../../cluster/lab/manual.ts';
+import { codeBlock, commandsInComments } from '../../cluster/lab/manual.ts';
+import { sidecarExample } from '../../helpers/docs/guide-folder.ts';
 import { ApiServer } from '../lab/api-server.ts';
+import { GuideCheckout } from '../lab/guide-checkout.ts';
 
-// Each test upgrades the folder that `muster sidecar` of 0.9.0 wrote, by the text of the manual, in its own namespace.
+// Each test upgrades what a release wrote, by the text of the manual, in its own namespace. All but the first start from
+// a folder of 0.9.0, which had no sites.yaml.
 
 const RELEASED = 'test/released/a34ebd9';
+const RELEASED_SITES = 'test/released/2bb0e6b/sites';
+const OWN_PAGE = 'install/own-folders.md';
 const OPTIONS = 'install/sidecar-options.md';
 const CLUSTER = 'apps/web/prod-ap';
 const KUSTOMIZATION = `${CLUSTER}/kustomization.yaml`;
 const BUILD = `kubectl kustomize ${CLUSTER}`;
 const APPLY = `kubectl apply --kustomize ${CLUSTER}`;
 const PREFLIGHT = `${BUILD} | muster preflight - --cluster`;
-const COPY = 'cp -R deploy/sidecar/. apps/web/muster';
+const COPY = codeBlock(OWN_PAGE, 'Upgrade your folder', 'sh').trim();
+const STORE_INVITATION = `muster init acme\n${codeBlock(OWN_PAGE, 'Store an invitation in a Secret', 'sh')}`;
 
 let server: ApiServer;
-let folder: string;
+let checkout: GuideCheckout;
 let namespace: string;
 let count = 0;
 
 async function run(script: string): Promise<string> {
-  const muster = `muster() { "${process.execPath}" "${resolve('dist/src/cli/main.js')}" "$@"; }`;
-  const prelude = `cd ${folder}; npm() { echo "$PWD/global"; }; ${muster}`;
-  const own = script.replaceAll('--namespace shop', `--namespace ${namespace}`);
-  return (await server.run('bash', '-euo', 'pipefail', '-c', `${prelude}\n${own}`)).stdout;
+  return checkout.run(script.replaceAll('--namespace shop', `--namespace ${namespace}`));
 }
 
 function replaceIn(file: string, previous: string, next: string): void {
-  const text = readFileSync(join(folder, file), 'utf8');
+  const text = checkout.read(file);
   expect(text).toContain(previous);
-  writeFileSync(join(folder, file), text.replace(previous, next));
+  checkout.write(file, text.replace(previous, next));
 }
 
 function addPatch(page: string, heading: string): void {
-  const file = join(folder, KUSTOMIZATION);
-  const own = parse(readFileSync(file, 'utf8')) as { patches?: object[] };
+  const own = parse(checkout.read(KUSTOMIZATION)) as { patches?: object[] };
   const { patches } = parse(codeBlock(page, heading, 'yaml')) as { patches: object[] };
-  writeFileSync(file, stringify({ ...own, patches: [...(own.patches ?? []), ...patches] }));
+  checkout.set(KUSTOMIZATION, { patches: [...(own.patches ?? []), ...patches] });
 }
 
 const stored = async (name: string): Promise<unknown> =>
@@ -62,7 +54,8 @@ const names = async () => run(`${BUILD} | kubectl create --dry-run=client --file
 
 /** The API server has no nodes, so the rollout would never end. */
 async function upgrade(): Promise<void> {
-  await run(codeBlock(OWN_FOLDER, 'Upgrade a sidecar', 'sh').replace(/kubectl rollout status.*/, 'true'));
+  await run(COPY);
+  await run(codeBlock(OWN_PAGE, 'Change your folder', 'sh').replace(/kubectl rollout status.*/, 'true'));
   const image = `own.example.com/muster:${version}`;
   expect(await stored('deployment/web')).toHaveProperty('spec.template.spec.initContainers.0.image', image);
 }
@@ -74,17 +67,38 @@ afterAll(async () => server.stop());
 beforeEach(async () => {
   count += 1;
   namespace = `shop-${count}`;
-  folder = mkdtempSync(join(tmpdir(), 'muster-upgrade-'));
-  cpSync(`${RELEASED}/kustomization`, join(folder, 'apps/web'), { recursive: true });
-  cpSync(`${RELEASED}/throwaway-sidecar/component`, join(folder, 'apps/web/muster'), { recursive: true });
-  mkdirSync(join(folder, 'global'));
-  symlinkSync(resolve('.'), join(folder, 'global/muster-mesh'));
-  symlinkSync(resolve('deploy'), join(folder, 'deploy'));
+  checkout = new GuideCheckout(server);
+  cpSync(`${RELEASED}/kustomization`, join(checkout.folder, 'apps/web'), { recursive: true });
+  cpSync(`${RELEASED}/throwaway-sidecar/component`, join(checkout.folder, 'apps/web/muster'), { recursive: true });
   replaceIn(KUSTOMIZATION, 'namespace: shop', `namespace: ${namespace}`);
   replaceIn(KUSTOMIZATION, 'newName: registry.example.com', 'newName: own.example.com');
   await run(`kubectl create namespace ${namespace}; kubectl create serviceaccount default --namespace shop || true`);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => checkout[Symbol.dispose]());
+
+test('upgrade: a site of 0.14.0 gets the new agent and proxy, and keeps its keys, state and load balancer', async () => {
+  // The saved tree names this namespace.
+  namespace = 'shop';
+  await checkout.prepare('prod-ap', namespace);
+  cpSync(RELEASED_SITES, checkout.folder, { recursive: true });
+  await run(`
+    ${STORE_INVITATION}
+    kubectl apply --kustomize sites/prod-ap
+    kubectl patch secret muster-agent-state --namespace shop --patch 'data: { state: a2VwdA== }'`);
+  const kept = async () => Promise.all(['secret/muster-agent', 'service/muster-agent'].map(stored));
+  const before = await kept();
+  const agent = 'spec.template.spec.initContainers.0.image';
+  expect(await stored('deployment/web')).toHaveProperty(agent, 'registry.example.com/muster:0.14.0');
+
+  const image = `own.example.com/muster:${version}`;
+  // This API server lacks the kinds of Prometheus, and those of Flux, which deploys prod-eu.
+  checkout.set('sites.yaml', { image, sites: { 'prod-ap': { monitoring: false } } });
+  await run(codeBlock('operate/upgrade.md', 'Upgrade the sites', 'sh').replace('muster deploy prod-eu\n', ''));
+  expect(await stored('deployment/web')).toHaveProperty(agent, image);
+  expect(await stored('deployment/muster-failover')).toHaveProperty('spec.template.spec.containers.1.image', image);
+  expect(await stored('secret/muster-agent-state')).toHaveProperty('data.state', 'a2VwdA==');
+  expect(await kept()).toEqual(before);
+});
 
 /** Makes the edits that the manual of 0.9.0 asked for. */
 function editForNodePort(port: number): void {
@@ -92,10 +106,10 @@ function editForNodePort(port: number): void {
   replaceIn(objects, 'type: LoadBalancer', 'type: NodePort');
   replaceIn(objects, '  externalTrafficPolicy: Local\n', '');
   replaceIn(objects, 'targetPort: 7946', `targetPort: 7946, nodePort: ${port}`);
-  // `muster sidecar` writes this patch for an invitation with that port.
+  // 0.9.0 wrote this patch for an invitation with that port.
   const patch = stringify([{ op: 'replace', path: '/spec/ports/0/port', value: port }]);
   const patches = [{ target: { kind: 'Service', name: 'muster-agent' }, patch }];
-  appendFileSync(join(folder, KUSTOMIZATION), stringify({ patches }));
+  appendFileSync(join(checkout.folder, KUSTOMIZATION), stringify({ patches }));
 }
 
 test('upgrade: a NodePort of 0.9.0 is kept', async () => {
@@ -142,12 +156,15 @@ test('upgrade: a missing Secret stops the pipeline, unless the input may create 
   const valueFrom = { secretKeyRef: { name: 'check', key: 'headers' } };
   const value = { name: 'MUSTER_SERVICE_CHECK_HEADERS', valueFrom };
   const patch = stringify([{ op: 'add', path: '/spec/template/spec/initContainers/0/env/-', value }]);
-  appendFileSync(join(folder, KUSTOMIZATION), stringify({ patches: [{ target: { kind: 'Deployment' }, patch }] }));
+  appendFileSync(
+    join(checkout.folder, KUSTOMIZATION),
+    stringify({ patches: [{ target: { kind: 'Deployment' }, patch }] }),
+  );
   const ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name: 'web' } };
-  appendFileSync(join(folder, CLUSTER, 'server.yaml'), `---\n${stringify(ingress)}`);
+  appendFileSync(join(checkout.folder, CLUSTER, 'server.yaml'), `---\n${stringify(ingress)}`);
   expect(await run(`${PREFLIGHT} || echo "exit $?"`)).toMatch(/^problem +reference.*^exit 3/ms);
   const external = { apiVersion: 'external-secrets.io/v1', kind: 'ExternalSecret', metadata: { name: 'check' } };
-  appendFileSync(join(folder, CLUSTER, 'server.yaml'), `---\n${stringify(external)}`);
+  appendFileSync(join(checkout.folder, CLUSTER, 'server.yaml'), `---\n${stringify(external)}`);
   expect(await run(PREFLIGHT)).toMatch(/^warning +reference .*ExternalSecret/m);
 });
 
@@ -184,7 +201,7 @@ test('kubectl patch: an upgrade changes the image, and keeps a NodePort', async 
 });
 
 test('kubectl patch: a second patch takes effect in the same rollout, and outlasts an upgrade', async () => {
-  writeFileSync(join(folder, 'own.yaml'), sidecarExample('own'));
+  checkout.write('own.yaml', sidecarExample('own'));
   const commands = codeBlock(OPTIONS, 'Use kubectl patch', 'sh', 'kubectl patch')
     .replace(/\S+ # your image/, 'image=own.example.com/muster')
     .replace(/kubectl patch.*/, commandsInComments('examples/sidecar/own.yaml').join(''));
