@@ -1,5 +1,4 @@
 /** How `/services` has a member. It follows from the member's place in the table, and all views go by it. */
-import type { Category } from './verdict.ts';
 
 /**
  * Clients get a `working` server in the order that they prefer, and one that is `heldBack` after those. A server that
@@ -8,7 +7,7 @@ import type { Category } from './verdict.ts';
 export type Listing = 'working' | 'heldBack' | 'last' | 'lastResort' | 'out';
 
 /** The category of a member that has nothing else to report. With `out`, that depends on the reason. */
-export const CATEGORY_OF_LISTING: Readonly<Record<Listing, Category | undefined>> = {
+export const CATEGORY_OF_LISTING: Readonly<Record<Listing, 'WARNING' | 'UNUSABLE' | undefined>> = {
   working: undefined,
   heldBack: 'WARNING',
   last: 'UNUSABLE',
