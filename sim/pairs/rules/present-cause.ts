@@ -4,7 +4,16 @@ import { noticeSeconds, type Rule, throughout } from './rule.ts';
 import { lacksWitness, responds } from './unknowable.ts';
 
 /** With each of these, the root returns something else than 503 although the switch `ingress` is on. */
-const BEFORE_INGRESS: readonly Fact[] = ['cdn', 'cached', 'cachedPath', 'edgeRedirect', 'gate', 'loop', 'tlsAlert'];
+const BEFORE_INGRESS: readonly Fact[] = [
+  'cdn',
+  'cached',
+  'cachedPath',
+  'edgeRedirect',
+  'gate',
+  'loop',
+  'tlsAlert',
+  'defaultBackend',
+];
 /** After a firewall's 403, a silence counts only after a whole run of timeouts, which takes up to this long. */
 const TIMEOUTS_SECONDS = 55;
 
