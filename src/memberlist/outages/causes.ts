@@ -20,15 +20,15 @@ const VAGUENESS = {
 export const UNCONFIRMED = 'its agent did not confirm that its server works';
 const PUBLIC_CHECK_FAILED = 'its public check failed';
 export const NEVER_WORKED = 'it has never worked from here';
-const OUT_OF_REACH = `; ${NEVER_WORKED}, so if it works for clients, start and end a maintenance`;
+const AS_SUCCESSOR = `; ${NEVER_WORKED}, and that counts because it has replaced a URL that worked, so correct serviceUrl or, if it works for clients, start and end a maintenance`;
 
 /** What this agent knows of a member beyond its record. */
 export interface Observations {
   readonly warning?: string | undefined;
   /** The last reply that has counted as a failure, while the member's URL has a fault. */
   readonly fault?: UrlReply | undefined;
-  /** Whether that fault may only mean that the agents cannot reach a URL that has never worked from here. */
-  readonly mayBeOutOfReach?: boolean | undefined;
+  /** Whether that fault counts only because the URL has replaced one that has worked from here. */
+  readonly failsOnlyAsSuccessor?: boolean | undefined;
   readonly reachesNothing?: boolean;
 }
 
@@ -53,7 +53,7 @@ export function contactCause({ orphaned, lastError }: SourceMember): Condition {
  * check fails after a short crash too, and one pod's server may be starting while the ingress is at fault. So until
  * then, this says what was observed, and by whom.
  */
-export function serviceCause(member: SourceMember, { warning, fault, mayBeOutOfReach }: Observations): Condition {
+export function serviceCause(member: SourceMember, { warning, fault, failsOnlyAsSuccessor }: Observations): Condition {
   const { decoded, lastCheckFailure, othersMayDiffer } = member;
   const { serviceUrl = '', service } = decoded;
   if (!URL.canParse(serviceUrl)) return { kind: 'failure', cause: 'its service URL was invalid' };
@@ -62,7 +62,7 @@ export function serviceCause(member: SourceMember, { warning, fault, mayBeOutOfR
   const signs = [
     warning && checkText(warning),
     decoded.failsOnlyPublicCheck && PUBLIC_CHECK_FAILED,
-    service !== undefined && fault && `${replyText(fault)}${mayBeOutOfReach === true ? OUT_OF_REACH : ''}`,
+    service !== undefined && fault && `${replyText(fault)}${failsOnlyAsSuccessor === true ? AS_SUCCESSOR : ''}`,
     lastCheckFailure && `${checkText(lastCheckFailure)}${othersMayDiffer === true ? ' in one pod' : ''}`,
     decoded.failsOnlyByTimeout && 'its health check timed out',
   ];
@@ -83,15 +83,23 @@ function checkText(message: string): string {
   return fact === OVERDUE_CAUSE ? 'its health check was overdue' : `its health check failed with "${fact}"`;
 }
 
-function replyText(reply: UrlReply): string {
-  const { outcome, status, redirectsTo, loops, certificate = 'good', chain, breaksHandshake } = reply;
+/** Says what a URL has done, if that was no success. */
+export function replyText(reply: UrlReply): string {
+  const { outcome, status, redirectsTo, loops, certificate = 'good', chain, breaksHandshake, lacksName } = reply;
+  if (lacksName === true) return 'the host name of its URL did not exist';
   if (breaksHandshake === true) return 'its URL broke off the TLS handshake';
   if (status === undefined)
     return outcome === 'timeout' ? 'its URL did not respond to this agent' : 'this agent could not connect to its URL';
   if (certificate !== 'good' && status < 500) return `its URL had ${BAD_CERTIFICATES[certificate]}`;
   if (loops === true) return 'its URL redirected to itself';
   if (redirectsTo !== undefined) return `its URL redirected to ${redirectsTo}`;
-  if (outcome === 'notFound' || status >= 500 || chain === undefined || chain.state === 'verified')
+  if (
+    outcome === 'notFound' ||
+    outcome === 'rateLimit' ||
+    status >= 500 ||
+    chain === undefined ||
+    chain.state === 'verified'
+  )
     return `its URL returned ${status}`;
   return chain.state === 'selfSigned'
     ? 'its URL had a self-signed certificate'

@@ -9,18 +9,22 @@ export type Hold =
   | { readonly state: 'starting' | 'steady' }
   | { readonly state: 'failed'; readonly isRepeated: boolean }
   /** It has worked for less than a minute since a failure. It is `held` if that failure was a repeated one. */
-  | { readonly state: 'returned' | 'held'; readonly at: number };
+  | { readonly state: 'returned' | 'held'; readonly at: number }
+  /** Its URL has failed since `at`, but perhaps only because this agent has lost its own uplink. */
+  | { readonly state: 'unproven'; readonly at: number; readonly before: Hold };
 
 /**
  * What has become of a member's entry. It is `away` while it is behind or out for no failure of its own: it starts or
- * has stopped, or this agent cannot tell.
+ * has stopped, or this agent cannot tell. An `unproven` failure counts, from its start, only if proof follows.
  */
-export type Course = 'works' | 'fails' | 'away' | 'maintenance';
+export type Course = 'works' | 'fails' | 'unproven' | 'away' | 'maintenance';
 
 export const STARTING: Hold = { state: 'starting' };
 const STEADY: Hold = { state: 'steady' };
 
 export function holdAfter(before: Hold, course: Course, now: number): Hold {
+  if (before.state === 'unproven')
+    return course === 'unproven' ? before : holdAfter(before.before, course, course === 'fails' ? before.at : now);
   const hold = before.state === 'held' && now >= heldUntil(before) ? STEADY : before;
   switch (course) {
     case 'works':
@@ -29,6 +33,8 @@ export function holdAfter(before: Hold, course: Course, now: number): Hold {
     case 'fails':
       if (hold.state === 'starting' || hold.state === 'failed') return hold;
       return { state: 'failed', isRepeated: isRepeatedAt(hold, now) };
+    case 'unproven':
+      return { state: 'unproven', at: now, before: hold };
     case 'away':
       return hold.state === 'failed' ? hold : STARTING;
     default:
@@ -43,6 +49,10 @@ export function heldUntil(hold: Hold): number {
 
 /** Ends a hold early, or calls off the one that would follow a failure. The next failure may start one again. */
 export function released(hold: Hold): Hold {
+  if (hold.state === 'unproven') {
+    const before = released(hold.before);
+    return before === hold.before ? hold : { ...hold, before };
+  }
   if (hold.state === 'failed' && hold.isRepeated) return { ...hold, isRepeated: false };
   return hold.state === 'held' ? { ...hold, state: 'returned' } : hold;
 }

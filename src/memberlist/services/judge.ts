@@ -1,5 +1,6 @@
 /** Looks a member up in the table, and derives from its place all that readers get (docs/internals/services.md). */
 import { accountAfter, type Sight } from '../outages/account.ts';
+import { replyText } from '../outages/causes.ts';
 import type { Condition } from '../outages/timeline.ts';
 import { isListed, isWorking, type Listing } from '../verdict/listing.ts';
 import { isKept } from './contact.ts';
@@ -51,7 +52,7 @@ function standingOf(evidence: Evidence, { reachesNothing }: Viewpoint, prober: P
     isHeld: holdAfter(row.hold, 'works', now).state === 'held',
     warning: row.warning,
     fault: known?.health.fault?.reply,
-    mayBeOutOfReach: known?.mayBeOutOfReach,
+    failsOnlyAsSuccessor: known?.failsOnlyAsSuccessor,
     reachesNothing,
   };
 }
@@ -77,7 +78,9 @@ function urlMarksOf(listing: Listing, evidence: Evidence, prober: Prober): Row['
   const { isLastKnown, known } = evidence;
   if (!isListed(listing)) return undefined;
   const responds = known?.responds;
-  const mistake = looksMistaken(evidence, prober) && { neverWorked: true };
+  // Until another URL has worked, this agent's own requests may not get out.
+  const miss = prober.hasAnyWorked ? known?.miss : undefined;
+  const mistake = miss && { neverWorked: true, neverWorkedCause: replyText(miss) };
   // A member that is only last known may have been scaled down on purpose since, and its loss has its own alert.
   if (isLastKnown) return { lastKnown: true, responds, ...mistake };
   return {
@@ -90,16 +93,9 @@ function urlMarksOf(listing: Listing, evidence: Evidence, prober: Prober): Row['
 /** Says why an entry is behind the working ones, or out. */
 function courseOf(condition: Condition | undefined, { member, known, doubt }: Evidence): Course {
   if (member.decoded.serviceMaintenance !== undefined) return 'maintenance';
+  if (known?.failsOnlyOutOfContact === true) return 'unproven';
   // The ingress of a server that starts for the first time may lag.
   const isFirstLag = known?.hasNeverWorked === true && known.responds === false && doubt === 'none';
   if (member.left || isFirstLag) return 'away';
   return condition?.kind === 'failure' || known?.responds === false ? 'fails' : 'away';
-}
-
-/**
- * Whether a listed URL has never worked although this agent's requests do get out. A silence at the own URL is no sign
- * of that, because many networks have no way back to their ingress.
- */
-function looksMistaken({ member, known }: Evidence, prober: Prober): boolean {
-  return known?.trackRecord === 'missing' && prober.hasAnyWorked && !(member.isLocal && known.reach.isSilent);
 }

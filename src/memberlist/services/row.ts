@@ -18,7 +18,8 @@ import type { Viewpoint } from './viewpoint.ts';
  */
 export type Blame = 'member' | 'uplink' | 'unproven';
 
-type Mark = 'listing' | 'lastKnown' | 'responds' | 'failsAtGateway' | 'neverWorked' | 'isUnjudged' | 'cause';
+type Mark =
+  'listing' | 'lastKnown' | 'responds' | 'failsAtGateway' | 'neverWorked' | 'neverWorkedCause' | 'isUnjudged' | 'cause';
 
 export interface Row extends Account {
   readonly record: SourceMember;

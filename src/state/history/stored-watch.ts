@@ -18,6 +18,7 @@ const USUAL = z.object({
   hasGoodCertificate: z.boolean().optional(),
   trusted: CHAIN.optional(),
   refuses: z.boolean().optional(),
+  isDefaultBackend: z.literal(true).optional(),
   loops: z.literal(true).optional(),
 });
 const REPLY = z.object({
@@ -28,6 +29,7 @@ const REPLY = z.object({
   certificate: z.enum(CERTIFICATE_STATES).optional(),
   chain: CHAIN.optional(),
   breaksHandshake: z.literal(true).optional(),
+  lacksName: z.literal(true).optional(),
 });
 const KNOWN_URL = z.object({
   usual: USUAL.optional(),

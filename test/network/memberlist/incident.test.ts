@@ -21,7 +21,8 @@ const OF_SERVER = /^its server returned 503$/;
 const OF_INGRESS = /^its public URL returned 404/;
 
 /** Another cluster finds that a URL fails long before its member publishes why. */
-const BEGAN = /^primary is out of use: (?:its URL|its health check|its public check|this agent could not connect)/;
+const BEGAN =
+  /^primary is out of use: (?:its URL|its health check|its public check|this agent could not connect|the host name)/;
 
 /** Returns the outages of both members that a pod has in its history, oldest first. */
 async function historyAt({ agent }: SitePod) {

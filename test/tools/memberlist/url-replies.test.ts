@@ -94,10 +94,50 @@ test('the page and doctor say that a URL has never worked', async (context) => {
   other.origin.status = 503;
   await agents.start('us', ...PATIENT, '--join', agent.gossip, ...other.flags);
   const page = async () => (await agent.get(`${MEMBERS_PATH}us`, { accept: 'text/html' })).text();
-  await expect.poll(page, PATIENTLY).toContain('its URL has never worked from here');
+  await expect.poll(page, PATIENTLY).toContain('has never worked from here, because its URL returned 503');
   expect((await page()).match(/never worked/g)).toHaveLength(1);
   const { stdout } = await runMuster(['doctor'], { env: { MUSTER_HTTP: `http://${agent.http}` } });
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain('fails: it returned 503; it has never worked from here');
   other.origin.status = 200;
   await expect.poll(page, PATIENTLY).not.toContain('never worked');
+});
+
+test('a mistyped URL that reaches the default backend of an ingress fails, and so it does after a restart', async (context) => {
+  const agents = agentsOf(context);
+  const [folder, otherFolder] = [await agents.directory(), await agents.directory()];
+  const [ingress, unrouted] = [await startIngress(folder), await startIngress(otherFolder, 'return 404;')];
+  unrouted.useCertificate(await makeCertificate({ names: [{ type: 7, ip: '127.0.0.2' }] }));
+  const overrides = join(folder, 'overrides.yaml');
+  const publish = (url: string): void => writeFileSync(overrides, `cluster: { serviceUrl: "${url}" }\n`);
+  const flags = [...PATIENT, ...ingress.flags.slice(2), `--overrides-file=${overrides}`, `--data-dir=${folder}/data`];
+  const untilFailed = async (agent: AgentProcess) =>
+    expect.poll(async () => causeAt(agent), PATIENTLY).toMatch(/^its URL had a certificate for another .*serviceUrl/);
+  publish(ingress.url);
+  const first = await agents.start('eu', ...flags);
+  await expect.poll(() => ingress.origin.tests, PATIENTLY).toBeGreaterThan(1);
+
+  publish(unrouted.url);
+  await untilFailed(first);
+  first.kill('SIGTERM');
+  await first.exited;
+  const second = await agents.start('eu', ...flags);
+  await delay(ROUND_MS / 2);
+  await untilFailed(second);
+  publish(ingress.url);
+  await expect.poll(async () => causeAt(second), PATIENTLY).toBe('READY');
+});
+
+test('a cluster whose own name does not exist shows itself as a warning, with that cause', async (context) => {
+  const { agents, agent, flags } = await workingSite(context);
+  const us = await agents.start(
+    'us',
+    ...PATIENT,
+    `--join=${agent.gossip}`,
+    ...flags.with(1, 'https://shpo.example.com'),
+  );
+  const own = async () => (await us.memberlist()).find(({ isLocal }) => isLocal);
+  await expect.poll(own, PATIENTLY).toMatchObject({
+    category: 'WARNING',
+    service: { neverWorked: true, neverWorkedCause: 'the host name of its URL did not exist' },
+  });
 });

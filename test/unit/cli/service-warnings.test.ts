@@ -10,7 +10,7 @@ import { MEMBERLIST, setUp } from '../http/fixture.ts';
 import { getList, getPage, rows, text } from '../http/html.ts';
 
 const HOLD = 'held back until it has worked for a minute, because it failed again soon after its return';
-const NEVER_WORKED = 'its URL has never worked from here';
+const NEVER_WORKED = 'has never worked from here; check its serviceUrl';
 
 /** Starts an agent that lists the working sites `a` and `b`, the latter with marks. */
 async function agent(marks: Partial<SourceMember>) {

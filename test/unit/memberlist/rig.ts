@@ -38,6 +38,8 @@ export type Behaviour =
   | 'noConnection'
   | 'unknown'
   | 'tlsAlert'
+  | 'unknownName'
+  | 'defaultBackend'
   | (Omit<UrlReply, 'outcome'> & { readonly status: number; readonly tookMs?: number });
 
 /** A query that prefers these sites, in this order. */
@@ -299,6 +301,8 @@ export class Rig {
 
 export function replyOf(behaviour: Behaviour): UrlReply & { readonly tookMs: number } {
   if (typeof behaviour === 'number') return replyOf({ status: behaviour });
+  if (behaviour === 'defaultBackend') return replyOf({ status: 404, certificate: 'otherName' });
+  if (behaviour === 'unknownName') return { outcome: 'noConnection', lacksName: true, tookMs: RESPONSE_MS };
   if (behaviour === 'tlsAlert') return { outcome: 'refusal', breaksHandshake: true, tookMs: RESPONSE_MS };
   if (typeof behaviour === 'object')
     return { outcome: outcomeOfStatus(behaviour.status), certificate: 'good', tookMs: RESPONSE_MS, ...behaviour };

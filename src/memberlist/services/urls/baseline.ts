@@ -1,5 +1,5 @@
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
-import { isUsualOutcome, type Usual } from './findings.ts';
+import { isDefaultBackend, isUsualOutcome, type Usual } from './findings.ts';
 
 /** A redirect is usual once it has lasted this long. The redirect for a lost site meets a doubt much sooner. */
 const REDIRECT_MS = 15_000;
@@ -45,8 +45,10 @@ export class Baseline {
   }
 
   /** Takes a reply that says that the URL works, while it has no fault. */
-  worked({ outcome, loops }: UrlReply): void {
-    this.usual &&= { ...this.usual, refuses: outcome === 'refusal', loops };
+  worked(reply: UrlReply): void {
+    const { outcome, loops } = reply;
+    const isUnrouted = (this.usual?.outcome === 'notFound' && isDefaultBackend(reply)) || undefined;
+    this.usual &&= { ...this.usual, refuses: outcome === 'refusal', loops, isDefaultBackend: isUnrouted };
   }
 
   /** Makes a new 404 or 500 usual at once. */

@@ -28,6 +28,8 @@ export interface Usual {
   readonly refuses?: boolean | undefined;
   /** Whether that reply redirected the URL to itself. */
   readonly loops?: true | undefined;
+  /** Whether that reply looked like one of {@link isDefaultBackend}, so that the URL may never have worked at all. */
+  readonly isDefaultBackend?: true | undefined;
 }
 
 /**
@@ -102,6 +104,17 @@ function hasDefect({ certificate = 'good', chain, loops, breaksHandshake }: UrlR
   if (chain === undefined || chain.authorities !== trusted?.authorities) return false;
   // With another issuer, the site may have moved to a private CA.
   return chain.state === 'selfSigned' || (chain.state === 'unverified' && chain.issuer === trusted.issuer);
+}
+
+/** Whether a reply is that of an ingress which has neither a route nor a certificate for the URL's name. */
+export function isDefaultBackend({ outcome, certificate }: UrlReply): boolean {
+  return outcome === 'notFound' && certificate === 'otherName';
+}
+
+/** Whether a reply is a failure only at a URL that has worked, or that has replaced one that has. */
+export function needsPast(reply: UrlReply): boolean {
+  const isUnrouted = reply.status === NO_ROUTE && reply.certificate !== 'expired';
+  return isSilence(reply.outcome) || isUnrouted || isDefaultBackend(reply);
 }
 
 export function isUsualOutcome(outcome: UrlOutcome): outcome is UsualOutcome {

@@ -2,10 +2,28 @@ import type { UrlReply } from '../../../platform/net/url-probe.ts';
 import type { Probe } from '../contract.ts';
 import { Baseline } from './baseline.ts';
 import { FailureRun } from './failure-run.ts';
-import { type Finding, failsAtRest, findingOf, isErrorOfSite, isSilence, meaningOf, NO_ROUTE } from './findings.ts';
+import {
+  type Finding,
+  failsAtRest,
+  findingOf,
+  isDefaultBackend,
+  isErrorOfSite,
+  isOutOfContact,
+  isSilence,
+  meaningOf,
+  needsPast,
+} from './findings.ts';
 import { type UrlOwner, weightOf } from './owner.ts';
 import { Reach } from './reach.ts';
-import { isExpected, type TrackRecord, trackRecordOf } from './track-record.ts';
+import {
+  isExpected,
+  isUnproven,
+  type Predecessor,
+  predecessorBehind,
+  type TrackRecord,
+  trackRecordOf,
+} from './track-record.ts';
+import { UplinkProof } from './uplink-proof.ts';
 import { UrlHealth } from './url-health.ts';
 import { type KnownUrl, keyOf } from './watch-memory.ts';
 import { type Facts, failureOf, isFirm, mayCountAtRest, type ProbeFacts, weigh } from './weigh.ts';
@@ -16,11 +34,6 @@ export const TIMEOUT_MS = 5_000;
 const VOUCHED_MS = 60_000;
 /** nginx rejects the requests over its rate limit with this status. */
 const OVER_LIMIT = 503;
-/**
- * How many failed probes in a row, after the first, must each come with a new sign that the uplink works. One is not
- * enough, because the uplink may have returned while that probe was already lost.
- */
-const PROVING_FAILURES = 2;
 /** How many hints are remembered. If two pods publish together, an earlier hint can show again for a moment. */
 const KNOWN_HINTS = 4;
 
@@ -68,14 +81,13 @@ export class UrlKnowledge {
   hasReturnedError = false;
   /** Whether a probe has succeeded during the present doubt. */
   #hasResponded = false;
-  /** Whether the URL has replaced one that has worked from here. Otherwise a typing error would go on leading. */
-  #isSuccessor = false;
+  /** The URL that this one has replaced, if that has worked from here. */
+  #predecessor: Predecessor | undefined;
   /** How many probes in a row have not succeeded although the member vouched for its server. */
   #misses = 0;
   /** The ids of the latest hints. */
   #hintIds: readonly number[] = [];
-  /** When the last failure ended, and how many in a row came with a working uplink, up to {@link PROVING_FAILURES}. */
-  #proof: { readonly at: number; readonly count: number } | undefined;
+  readonly #proof = new UplinkProof();
 
   constructor(owner: UrlOwner) {
     this.key = keyOf(owner.url);
@@ -91,7 +103,12 @@ export class UrlKnowledge {
 
   /** Whether the URL has a fault that may be that of this agent's uplink. */
   get failsWithoutProof(): boolean {
-    return this.responds === false && this.#proof?.count !== PROVING_FAILURES;
+    return this.responds === false && !this.#proof.isComplete;
+  }
+
+  /** Whether that fault began when this agent had lost contact, so that nothing at all speaks against the member. */
+  get failsOnlyOutOfContact(): boolean {
+    return this.failsWithoutProof && isOutOfContact(this.health.fault?.firstDoubt ?? 'none');
   }
 
   get trackRecord(): TrackRecord {
@@ -99,7 +116,7 @@ export class UrlKnowledge {
     return trackRecordOf({
       usual: baseline.usual,
       fault: health.fault,
-      isSuccessor: this.#isSuccessor,
+      predecessor: this.#predecessor,
       misses: this.#misses,
     });
   }
@@ -114,11 +131,20 @@ export class UrlKnowledge {
     return this.health.fault?.reply.outcome === 'gatewayError' && this.trackRecord === 'worked';
   }
 
-  /** Whether its fault would not count at another URL that has never worked, so that a maintenance ends it for good. */
-  get mayBeOutOfReach(): boolean {
+  /** Whether its fault counts only because it has replaced another URL, so that a maintenance ends it for good. */
+  get failsOnlyAsSuccessor(): boolean {
     const { fault } = this.health;
-    if (fault?.isFirm !== true || this.trackRecord === 'worked') return false;
-    return isSilence(fault.reply.outcome) || fault.reply.status === NO_ROUTE;
+    return this.trackRecord === 'successor' && fault?.isFirm === true && needsPast(fault.reply);
+  }
+
+  /**
+   * The last reply, if the URL keeps its place although it seems never to have worked. A silence at the own URL is no
+   * sign of that, because many networks have no way back to their ingress. A name that does not exist is one.
+   */
+  get miss(): UrlReply | undefined {
+    const { reply } = this.last ?? {};
+    if (!isUnproven(this.trackRecord) || this.health.fault !== undefined) return undefined;
+    return this.owner.isLocal && this.reach.isSilent && reply?.lacksName !== true ? undefined : reply;
   }
 
   /** Whether the member's latest hint says that the URL fails. */
@@ -132,7 +158,8 @@ export class UrlKnowledge {
    * another pod's success says nothing there.
    */
   get #isReached(): boolean {
-    return this.reach.isReached || this.#isSuccessor || (isExpected(this.trackRecord) && !this.owner.isLocal);
+    const { trackRecord, reach, owner } = this;
+    return reach.isReached || trackRecord === 'successor' || (isExpected(trackRecord) && !owner.isLocal);
   }
 
   /** Sums up all that the rows of the URL's members depend on, so that a change is easy to notice. */
@@ -145,18 +172,25 @@ export class UrlKnowledge {
       this.health.isUntested,
       this.hasNeverWorked,
       this.failsAtGateway,
-      this.mayBeOutOfReach,
-      this.trackRecord === 'missing' && [this.reach.isSilent],
+      this.failsOnlyAsSuccessor,
+      this.miss,
     ]);
   }
 
   /** Notes that the member has had another URL until now. */
   replace(previous: UrlKnowledge): Followup {
     if (previous.health.fault !== undefined) this.health.awaitTest();
-    const hasWorked = previous.trackRecord === 'worked' && previous.#isReached;
-    this.#isSuccessor = this.trackRecord !== 'worked' && (hasWorked || previous.#isSuccessor);
-    if (this.#isSuccessor) this.run.shorten();
-    return { needsProbe: this.#isSuccessor };
+    this.#predecessor = previous.#asPredecessor;
+    const isSuccessor = this.trackRecord === 'successor';
+    if (isSuccessor) this.run.shorten();
+    return { needsProbe: isSuccessor };
+  }
+
+  /** What the member's next URL is measured against. A second typing error must not be judged by the first. */
+  get #asPredecessor(): Predecessor | undefined {
+    if (this.trackRecord === 'successor') return this.#predecessor;
+    if (this.trackRecord !== 'worked' || !this.#isReached) return undefined;
+    return { hadGoodCertificate: this.baseline.usual?.hasGoodCertificate === true };
   }
 
   /** Takes the latest news of the member that decides how the URL is judged. */
@@ -164,7 +198,7 @@ export class UrlKnowledge {
     const { owner: before, isSaidToFail } = this;
     this.owner = owner;
     const followup = this.#takeHint(isSaidToFail);
-    if (owner.isInMaintenance) this.#isSuccessor = false;
+    if (owner.isInMaintenance) this.#predecessor = undefined;
     if (owner.isOutOnPurpose) this.health.endFault();
     if (weightOf(owner) === weightOf(before)) return followup;
     this.changedAt = now;
@@ -178,10 +212,11 @@ export class UrlKnowledge {
   /** Takes over what another pod has stored. A fault or recovery holds unless the last reply contradicts it. */
   adopt({ usual, fault, changedAt }: KnownUrl, now: number): void {
     this.baseline.adopt(usual);
+    if (!this.owner.isOutOnPurpose) this.#predecessor ??= predecessorBehind(fault, usual);
     // A stored fault has its first reply, which this pod's own has outdated.
     const own = this.health.fault;
     if (fault !== undefined && own?.isFirm !== true && !this.#contradictsFault && !this.owner.isOutOnPurpose)
-      this.health.fail({ ...fault, reply: own?.reply ?? fault.reply }, now);
+      this.health.fail({ ...fault, reply: own?.reply ?? fault.reply }, this.owner.doubt, now);
     // A pod whose probes say nothing would otherwise keep an adopted fault for ever.
     if (fault === undefined && !this.run.isFailing && changedAt > 0) this.health.endFault();
   }
@@ -217,15 +252,24 @@ export class UrlKnowledge {
     const counts = !works && !owner.isOutOnPurpose && !mayBeLimited;
     const missingFailures = counts ? this.#fail(probe, reply, finding, neighbours, now) : 0;
     this.hasReturnedError = probe.doubt !== 'none' && isErrorOfSite(finding, this.isHttps);
-    this.#noteProof(finding, uplinkAt, now);
+    if (this.run.isFailing) this.#proof.add(isErrorOfSite(finding, this.isHttps), uplinkAt, now);
+    else if (health.fault === undefined) this.#proof.clear();
     return { finding, missingFailures };
   }
 
   /** What a reply has found. A status that the other sites have begun to return too is a response. */
   findingOf(reply: UrlReply): Finding {
     if (this.last?.isPlain === true && reply.certificate === 'expired') return 'defect';
+    if (this.#isMisdirected(reply)) return 'defect';
     if (this.#confirmsHint(reply)) return reply.outcome;
     return this.last?.isShared === true ? 'response' : findingOf(reply, this.baseline.usual);
+  }
+
+  /** Whether a new URL leads to an ingress's default backend, as a mistyped name does under wildcard DNS. */
+  #isMisdirected(reply: UrlReply): boolean {
+    return (
+      isDefaultBackend(reply) && this.trackRecord === 'successor' && this.#predecessor?.hadGoodCertificate === true
+    );
   }
 
   /**
@@ -284,7 +328,8 @@ export class UrlKnowledge {
       doubt: this.owner.doubt,
       isShort: probe.timeoutMs < TIMEOUT_MS,
       shouldWork: wasExpected || isPlain || this.#confirmsHint(reply),
-      isReached: this.#isReached,
+      // A network without a way back to its own ingress does not explain an unknown name.
+      isReached: this.#isReached || (wasExpected && reply.lacksName === true),
     };
     run.add({ startedAt: probe.startedAt, ...failureOf(ofProbe) });
     const facts: Facts = {
@@ -299,19 +344,9 @@ export class UrlKnowledge {
     };
     const result = weigh(facts);
     // A fault that only a hint makes count must end with that hint.
-    if (result === 'fault') health.fail({ reply, isFirm: isFirm(facts) && (wasExpected || isPlain) }, now);
+    if (result === 'fault') health.fail({ reply, isFirm: isFirm(facts) && (wasExpected || isPlain) }, facts.doubt, now);
     else if (result === 'stumble') health.stumble();
     else health.abstain(result === 'lapse', now);
     return mayCountAtRest(facts) ? Math.max(1, run.atRest.failures - run.pending(witnesses)) : 0;
-  }
-
-  /** A single failure proves nothing. */
-  #noteProof(finding: Finding, uplinkAt: number, now: number): void {
-    const before = this.#proof;
-    if (!this.run.isFailing) this.#proof = this.health.fault && before;
-    else if (before === undefined) this.#proof = { at: now, count: 0 };
-    else if (before.count === PROVING_FAILURES || isErrorOfSite(finding, this.isHttps))
-      this.#proof = { at: now, count: PROVING_FAILURES };
-    else this.#proof = { at: now, count: uplinkAt > before.at ? before.count + 1 : 0 };
   }
 }

@@ -193,7 +193,7 @@ export class Prober {
     const ids = target.known.summary === before ? [] : target.ids;
     if (this.hasAnyWorked || target.known.trackRecord !== 'worked') return ids;
     this.hasAnyWorked = true;
-    return [...ids, ...this.offered.flatMap(([id, { known }]) => (known.trackRecord === 'missing' ? id : []))];
+    return [...ids, ...this.offered.flatMap(([id, { known }]) => (known.miss === undefined ? [] : id))];
   }
 
   /** All URLs, the watched ones first. */

@@ -1,4 +1,5 @@
 import type { UrlReply } from '../../../platform/net/url-probe.ts';
+import type { Doubt } from './findings.ts';
 
 /** The successes in a row that end a fault. */
 const RISE = 2;
@@ -17,6 +18,8 @@ export interface Fault {
 
 interface Down extends Fault {
   readonly since: number;
+  /** The doubt during which it has begun. */
+  readonly firstDoubt: Doubt;
   readonly failedAt: number;
   /** The successes in a row. */
   readonly passes: number;
@@ -40,8 +43,8 @@ export class UrlHealth {
   }
 
   /** Begins or continues a fault. */
-  fail({ reply, isFirm }: Fault, now: number): void {
-    const before = this.fault ?? { since: now, isFirm };
+  fail({ reply, isFirm }: Fault, doubt: Doubt, now: number): void {
+    const before = this.fault ?? { since: now, firstDoubt: doubt, isFirm };
     this.#state = { ...before, reply, isFirm: isFirm || before.isFirm, failedAt: now, passes: 0 };
   }
 

@@ -16,6 +16,12 @@ const OF_AGENT: Record<string, (rig: Rig, argument: string) => unknown> = {
   /** Prints the members that have led the list one after the other. */
   wait: (rig, seconds) => rig.run(Number(seconds)),
   list: (rig) => rig.order().join(' '),
+  /** Prints the members whose entry has the mark `heldBack`. */
+  holds: (rig) =>
+    rig.list
+      .services(rig.query)
+      .services.flatMap(({ id, heldBack }) => (heldBack ? id : []))
+      .join(' ') || 'none',
   reports: (rig) => rig.reports.map(({ id, kind }) => `${id} ${kind}`).join('; ') || 'none',
   isolated: (rig, state) => Object.assign(rig.status, { isolated: state === 'on' }),
   stalled: (rig, state) => Object.assign(rig.status, { stalled: state === 'on' }),

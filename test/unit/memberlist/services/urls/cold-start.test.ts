@@ -51,7 +51,7 @@ describe('a URL that has never worked', () => {
     expect(sites.run(60)).toBe('eu');
   });
 
-  it.each<Behaviour>([503, 'timeout', 'tlsAlert', { status: 502, certificate: 'otherName' }])(
+  it.each<Behaviour>([503, 'timeout', 'tlsAlert', 'defaultBackend', { status: 502, certificate: 'otherName' }])(
     'moves nothing with %j, and is named until it works',
     (eu) => {
       const sites = unread({ eu });
@@ -76,8 +76,34 @@ describe('a URL that has never worked', () => {
     ['noConnection', []],
     ['unknown', []],
     [503, ['own']],
+    ['unknownName', ['own']],
+    ['defaultBackend', ['own']],
   ])("is a warning for the agent's own member with %j in %j", (own, warned) => {
     expect(unread({ own }).unhealthy).toEqual(warned);
+  });
+
+  it.each<readonly [Behaviour, string]>([
+    [503, 'its URL returned 503'],
+    ['unknownName', 'the host name of its URL did not exist'],
+    ['defaultBackend', 'its URL had a certificate for another host name'],
+  ])('has the present cause of %j in its warning, which names serviceUrl', (eu, cause) => {
+    const sites = unread({ eu: 'timeout' });
+    sites.run(20, { eu });
+    expect(sites.heard.get('eu')?.service?.neverWorkedCause).toBe(cause);
+    const [{ verdict } = {}] = sites.list.port.members();
+    expect(verdict?.serviceNote?.text).toContain(`because ${cause}; check its serviceUrl`);
+  });
+
+  it('is no warning with a default backend at every URL, as a proxy may cause, and still shows its faults', () => {
+    const sites = watched({ eu: 'defaultBackend', us: 'defaultBackend', own: 'defaultBackend' });
+    expect(sites.unhealthy).toEqual([]);
+    expect(sites.run(20, { eu: { status: 503, certificate: 'otherName' } })).toBe('eu us');
+  });
+
+  it("shows that the agent's firewall is to blame for a silence, if it has returned 503 until then", () => {
+    const sites = watched({ eu: 503 });
+    sites.run(120, { eu: 'timeout', us: 'timeout' });
+    expect(sites.order()).toEqual(['eu', 'us', 'own']);
   });
 
   it('is no warning in a large mesh after one lost request, or for a rate limit', () => {
@@ -94,9 +120,9 @@ describe('a URL that has never worked', () => {
 
   it.each<readonly [Behaviour, RegExp]>([
     [504, /^its URL returned 504$/],
-    [503, /^its URL returned 503;/],
-    ['noConnection', /^this agent could not connect to its URL;/],
-    ['timeout', /^its URL did not respond to this agent;/],
+    [503, /^its URL returned 503$/],
+    ['noConnection', /^this agent could not connect to its URL$/],
+    ['timeout', /^its URL did not respond to this agent$/],
   ])('has the cause of %j after a 502, even when the agent reads what it has stored', (eu, cause) => {
     const sites = unread({ eu: 502 });
     const stored = sites.list.memory.toStore();
@@ -104,4 +130,15 @@ describe('a URL that has never worked', () => {
     sites.list.memory.adopt(stored);
     expect(sites.heard.get('eu')?.service?.cause).toMatch(cause);
   });
+});
+
+it.each<readonly [Behaviour, string[]]>([
+  ['unknownName', ['own']],
+  ['noConnection', []],
+])('a new pod whose own URL has worked for its cluster, and gives it %j, finds a fault in %j', (own, unhealthy) => {
+  const sites = new Rig();
+  sites.urls['own'] = own;
+  sites.list.memory.adopt(unread({}).list.memory.toStore());
+  sites.wait(30);
+  expect(sites.unhealthy).toEqual(unhealthy);
 });

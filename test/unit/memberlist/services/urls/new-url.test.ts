@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { type Behaviour, Rig, watched } from '../../rig.ts';
+import { type Behaviour, preferring, Rig, watched } from '../../rig.ts';
 
 const NEW = { serviceUrl: 'https://new.example' };
-const OUT_OF_REACH: readonly Behaviour[] = [503, 'noConnection', 'timeout'];
+const OUT_OF_REACH: readonly Behaviour[] = [503, 'noConnection', 'timeout', 'unknownName', 'defaultBackend'];
 
 function moved(behaviour: Behaviour, sites = watched()): Rig {
   sites.urls['new'] = behaviour;
@@ -19,7 +19,7 @@ describe('a URL that replaces one that has worked', () => {
     const sites = moved(behaviour);
     expect(sites.secondsUntil('us')).toBeLessThan(12);
     expect(sites.takeRequests()['new']).toBeLessThanOrEqual(4);
-    expect(sites.serviceOf('eu')?.cause).toContain('start and end a maintenance');
+    expect(sites.serviceOf('eu')?.cause).toMatch(/because it has replaced .*serviceUrl.* start and end a maintenance/);
     expect(sites.run(300)).toBe('us');
     expect(sites.run(10, { new: 200 })).toBe('us eu');
   });
@@ -51,13 +51,47 @@ describe('a URL that replaces one that has worked', () => {
     expect(sites.order()).toEqual(['us', 'own', 'eu!']);
   });
 
-  it('stays last in a new pod of the reader', () => {
-    const before = moved('noConnection');
-    before.run(30);
-    const sites = moved('noConnection', new Rig());
-    sites.list.memory.adopt(before.list.memory.toStore());
-    expect(sites.run(120)).toBe('us');
-    expect(sites.serviceOf('eu')?.cause).toContain('start and end a maintenance');
+  describe.each(OUT_OF_REACH)('with %j, beside a new pod of the reader', (behaviour) => {
+    /** Returns a pod that has never seen the previous URL, and has requested this one for some seconds. */
+    function newPod(seconds: number): Rig {
+      const sites = new Rig([]);
+      sites.query = preferring('eu', 'us');
+      for (const name of ['us', 'own']) sites.publish(name);
+      moved(behaviour, sites).run(seconds);
+      return sites;
+    }
+
+    it.each([0, 20])('stays last in that pod if it reads the stored fault after %i s', (seconds) => {
+      const before = moved(behaviour);
+      before.run(30);
+      const sites = newPod(seconds);
+      sites.list.memory.adopt(before.list.memory.toStore());
+      expect(sites.run(120)).toBe('us');
+      expect(sites.serviceOf('eu')?.cause).toContain('start and end a maintenance');
+      expect(sites.run(15, { new: 200 })).toBe('us eu');
+    });
+
+    it('stays last in the old pod if the new one stores its first impression', () => {
+      const before = moved(behaviour);
+      before.run(30);
+      before.list.memory.adopt(newPod(20).list.memory.toStore());
+      expect(before.run(120)).toBe('us');
+    });
+  });
+
+  it('keeps its place if it moves to a private CA and has a 404 root', () => {
+    const chain = { state: 'unverified', issuer: 'private', authorities: 'public' } as const;
+    const sites = moved({ status: 404, chain });
+    expect([sites.run(120), sites.unhealthy]).toEqual(['eu', []]);
+  });
+
+  it('keeps its place with a default backend if its certificate was for another name before too', () => {
+    expect(moved('defaultBackend', watched({ eu: { status: 200, certificate: 'otherName' } })).run(120)).toBe('eu');
+  });
+
+  it('is healthy with a 404 root once the ingress has its certificate', () => {
+    const sites = moved('defaultBackend');
+    expect([sites.run(30), sites.run(30, { new: 404 }), sites.unhealthy]).toEqual(['eu us', 'us eu', []]);
   });
 });
 
