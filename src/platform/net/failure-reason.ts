@@ -95,6 +95,11 @@ export function connectionFailure(error: unknown, hasCa: boolean): ConnectionFai
   return hasCa && isOther ? 'other_authority' : undefined;
 }
 
+/** Whether a request has failed because this process does not trust the issuer of the server's certificate. */
+export function isUntrusted(error: unknown): boolean {
+  return UNKNOWN_AUTHORITY.has(Object(underlyingError(error)).code);
+}
+
 function underlyingError(error: unknown): unknown {
   return error instanceof Error && error.cause !== undefined ? error.cause : error;
 }
