@@ -8,8 +8,8 @@ import { sidecarExample } from '../../helpers/docs/guide-folder.ts';
 import { ApiServer } from '../lab/api-server.ts';
 import { GuideCheckout } from '../lab/guide-checkout.ts';
 
-// Each test upgrades what a release wrote, by the text of the manual, in its own namespace. All but the first start from
-// a folder of 0.9.0, which had no sites.yaml.
+// Each test upgrades what a release wrote, by the text of the manual, in its own namespace. All but the first start
+// from a folder of 0.9.0, which had no sites.yaml.
 
 const RELEASED = 'test/released/a34ebd9';
 const RELEASED_SITES = 'test/released/2bb0e6b/sites';
