@@ -27,8 +27,7 @@ if [[ -n $release ]]; then
   released=${XDG_CACHE_HOME:-$HOME/.cache}/muster/image-$release.tar
   if [[ ! -f $released ]]; then
     git archive --prefix "$release/" "$release" | tar -x -C "$work"
-    # That release's script copies the libraries that ldd finds, and its image searches only this folder.
-    LD_LIBRARY_PATH=/lib/$(uname -m)-linux-gnu "$work/$release/scripts/prove-image.sh" "$work/$release.tar" "registry.example.com/muster:$release" >&2
+    "$work/$release/scripts/prove-image.sh" "$work/$release.tar" "registry.example.com/muster:$release" >&2
     mv "$work/$release.tar" "$released.$$" && mv "$released.$$" "$released"
   fi
   ln -sf "$released" "$images/releases/$release.tar"
