@@ -210,7 +210,7 @@ step(
     labelsAtStart = await valuesOf('label');
     const serviceAtStart = await valuesOf('service');
     const before = shownAsGone().length;
-    await setVariable('MUSTER_LABELS=env=staging');
+    await setVariable('MUSTER_LABELS=env=staging,role=primary');
     await peerShows('the new label', ({ state }) => state.labels['env'] === 'staging');
 
     await web.scale(1);
