@@ -1,17 +1,13 @@
 /** The outages of a member as the API serves them, and in the words of the page and `muster describe`. */
 import type * as z from 'zod';
 import { lengthText } from '../../base/duration.ts';
-import { lengthOf, type Timeline } from '../outages/timeline.ts';
+import { lengthOf, MIN_GAP_MS, type Timeline } from '../outages/timeline.ts';
 import type { Category } from '../verdict/verdict.ts';
 import type { OUTAGES } from './response-shapes.ts';
 
 export type MemberOutages = z.infer<typeof OUTAGES>['members'][number];
 
-/**
- * The shortest unobserved period that gets a line of its own. After losing contact, an agent always needs a moment to
- * test a URL, and such a gap is not worth showing.
- */
-const MIN_GAP_SECONDS = 5;
+const MIN_GAP_SECONDS = MIN_GAP_MS / 1_000;
 
 const KIND_NAMES = { failure: 'Failure', maintenance: 'Maintenance', stopped: 'Stopped', unobserved: 'Not observed' };
 

@@ -14,14 +14,16 @@ interface Overlap {
 
 /**
  * Returns `own`, which ends at `now`, with the stored outages that lie in the overlap. Where both timelines have an
- * outage, that of `own` stays.
+ * outage, that of `own` stays. Among first servers, all but the time of the preferred server counts as an outage.
  */
 export function withStoredOutages(own: Timeline, stored: Timeline, { from, until }: Overlap, now: number): Timeline {
   // `filled` takes only unobserved time from a stored timeline, so each stored outage first gets a gap.
+  const outages = own.periods.filter(({ kind }) => kind !== 'preferred');
   const gaps = stored.periods
-    .filter(({ kind }) => kind !== 'unobserved')
-    .flatMap(({ start, end = until }) => gapsBetween(own, Math.max(start, from, own.since), Math.min(end, now)));
-  const periods = [...own.periods, ...gaps].toSorted((a, b) => a.start - b.start);
+    .filter(({ kind }) => kind !== 'unobserved' && kind !== 'preferred')
+    .flatMap(({ start, end = until }) => gapsBetween(outages, Math.max(start, from, own.since), Math.min(end, now)));
+  const preferred = own.periods.filter(({ kind }) => kind === 'preferred').flatMap((each) => around(each, gaps, now));
+  const periods = [...outages, ...preferred, ...gaps].toSorted((a, b) => a.start - b.start);
   return filled({ since: own.since, periods: joined(periods, 0) }, stored, until, now);
 }
 
@@ -33,8 +35,17 @@ export function extended({ since, periods }: Timeline, now: number, until: numbe
   return timeline;
 }
 
-/** Returns a gap for each part of a span in which the timeline has no period. */
-function gapsBetween({ periods }: Timeline, from: number, to: number): Period[] {
+/** Returns the parts of a period that lie outside the gaps. */
+function around(period: Period, gaps: readonly Period[], now: number): Period[] {
+  const { start, end = now } = period;
+  if (!gaps.some((each) => each.start < end && start < (each.end ?? now))) return [period];
+  return gapsBetween(gaps, start, end).map((part) =>
+    Object.assign({}, period, { start: part.start, end: part.end === end ? period.end : part.end, workedMs: 0 }),
+  );
+}
+
+/** Returns a gap for each part of a span that none of the periods covers. */
+function gapsBetween(periods: readonly Period[], from: number, to: number): Period[] {
   const gaps: Period[] = [];
   let freeFrom = from;
   for (const { start, end = to } of [...periods, gap(to)]) {

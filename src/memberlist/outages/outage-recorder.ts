@@ -8,7 +8,8 @@ import type { Condition } from './timeline.ts';
 /** The judged members, each with its condition, and undefined for each that has left the memberlist. */
 type Rows = ReadonlyMap<
   NodeId,
-  { readonly record: SourceMember; readonly condition?: Condition | undefined } | undefined
+  | { readonly record: SourceMember; readonly condition?: Condition | undefined; readonly cause?: string | undefined }
+  | undefined
 >;
 
 /**
@@ -37,18 +38,25 @@ export class OutageRecorder {
     ];
   }
 
-  /** Takes the rows that a step has judged. It needs `all` of them if the agent was suspended. */
-  record(judged: Rows, all: Rows, now: Now): void {
+  /**
+   * Takes the rows that a step has judged. It needs `all` of them if the agent was suspended.
+   *
+   * @returns whether it has noted any row
+   */
+  record(judged: Rows, all: Rows, now: Now): boolean {
     this.#unreachable.advance(now);
     const rows = this.history.advance(now) ? new Map([...judged, ...all]) : judged;
     for (const [id, row] of rows) {
       if (row === undefined) for (const history of [this.history, this.#unreachable]) history.forget(id);
       else {
         const { unreachable, lastError = '' } = row.record;
-        this.history.note(id, row.condition);
+        const { condition, cause } = row;
+        const hasOtherCause = condition?.kind === 'failure' && cause !== undefined && cause !== condition.cause;
+        this.history.note(id, hasOtherCause ? { ...condition, latestCause: cause } : condition);
         this.#unreachable.note(id, unreachable && { kind: 'failure', cause: lastError });
       }
     }
     for (const reports of this.#reports) reports.review(rows.keys());
+    return rows.size > 0;
   }
 }

@@ -43,6 +43,13 @@ export interface MembershipPort {
   outages?(spanMs?: number): Observed;
   /** Returns when a member's maintenance began, if it has one. Only an agent has this method. */
   maintenanceStart?(id: string): number | undefined;
+  /**
+   * Returns the entries that a client without a selector and an order gets, or undefined while it gets an error. This
+   * does not count as a read. Only an agent has this method.
+   */
+  defaultList?(): readonly { readonly id: NodeId }[] | undefined;
+  /** Returns how much longer a member's hold lasts if its server keeps working. Only an agent has this method. */
+  holdLeftMs?(id: NodeId): number | undefined;
   /** True while the gossip server listens. */
   listening(): boolean;
   /**

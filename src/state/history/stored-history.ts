@@ -9,6 +9,8 @@
  * A release that does not know these optional fields drops them without losing an outage:
  *
  * - `earlierCauses` has the earlier reasons of a period of maintenance.
+ * - `latestCause` has the last cause of a failure, if that is not its `cause`.
+ * - `firstServers` is the timeline of the servers that clients got first. It is left out if it alone is too large.
  * - `isFinal` marks a history that was written at a shutdown. Another agent may still have run since.
  * - `watch` tells a new pod what is known of up to 64 URLs (stored-watch.ts). It is left out if it alone is too large.
  */
@@ -18,6 +20,7 @@ import * as z from 'zod';
 import { MAX_ID_BYTES } from '../../base/brands.ts';
 import { isLine, isUnixMillis } from '../../base/metadata.ts';
 import { quote } from '../../base/text.ts';
+import { FIRST_SERVER_KINDS } from '../../memberlist/outages/flaps.ts';
 import { lastPart, type Observed } from '../../memberlist/outages/outages.ts';
 import { MAX_EARLIER_CAUSES, MAX_PERIODS, PERIOD_KINDS, type Timeline } from '../../memberlist/outages/timeline.ts';
 import type { StoredWatch } from '../../memberlist/services/urls/watch-memory.ts';
@@ -33,10 +36,12 @@ const MAX_ALL_PERIODS = 10_000;
 
 const time = z.number().refine(isUnixMillis);
 const CAUSE = z.string().max(1_024).refine(isLine);
+const ID = z.string().min(1).max(MAX_ID_BYTES);
 const PERIOD = z.object({
   kind: z.enum(PERIOD_KINDS),
   cause: CAUSE,
   earlierCauses: z.array(CAUSE).max(MAX_EARLIER_CAUSES).optional().catch(undefined),
+  latestCause: CAUSE.optional().catch(undefined),
   vagueness: z.int(),
   // Nothing sets or reads this field, but stored histories have it, and saving them again must not lose it.
   check: z.enum(['local', 'public']).optional().catch(undefined),
@@ -46,6 +51,13 @@ const PERIOD = z.object({
   workedMs: z.int().min(0),
 });
 const TIMELINE = z.object({ since: time, periods: validEntries(PERIOD, MAX_PERIODS) });
+const FIRST_SERVER = PERIOD.extend({
+  kind: z.enum([...FIRST_SERVER_KINDS, 'unobserved']),
+  server: ID.optional(),
+  reason: CAUSE.optional().catch(undefined),
+  between: z.array(ID).max(MAX_EARLIER_CAUSES).optional().catch(undefined),
+});
+const FIRST_SERVERS = z.object({ since: time, periods: validEntries(FIRST_SERVER, MAX_PERIODS) });
 const HEAD = z.object({ format: z.int().min(1) });
 const CONTENT = z.object({
   mesh: z.string(),
@@ -53,7 +65,8 @@ const CONTENT = z.object({
   since: time,
   until: time,
   isFinal: z.literal(true).optional().catch(undefined),
-  members: validEntries(z.tuple([z.string().min(1).max(MAX_ID_BYTES), TIMELINE]), MAX_MEMBERS),
+  members: validEntries(z.tuple([ID, TIMELINE]), MAX_MEMBERS),
+  firstServers: FIRST_SERVERS.optional().catch(undefined),
   watch: STORED_WATCH.optional().catch(undefined),
 });
 
@@ -78,16 +91,18 @@ export async function decodeHistory(bytes: Uint8Array, mesh: string, trust: Mesh
   if (format > FORMAT) return { kind: 'later-format', problem: `a later release has written it, in format ${format}` };
   const body = CONTENT.safeParse(content).data;
   if (format === 0 || body === undefined) return { kind: 'damaged', problem: 'its content is not a history' };
-  const { mesh: owner, since, until, isFinal, members, watch } = body;
+  const { mesh: owner, since, until, isFinal, members, firstServers, watch } = body;
   if (owner !== mesh) return { kind: 'other-mesh', problem: `it belongs to the mesh ${quote(owner)}` };
   if (isFromEarlierMesh(body.trust, trust)) return { kind: 'earlier-mesh', problem: EARLIER_MESH };
   const valid = members.filter(([, timeline]) => isInOrder(timeline, until));
-  return { kind: 'found', history: { since, until, isFinal, members: new Map(valid), ...(watch && { watch }) } };
+  const optional = { ...(firstServers && isInOrder(firstServers, until) && { firstServers }), ...(watch && { watch }) };
+  return { kind: 'found', history: { since, until, isFinal, members: new Map(valid), ...optional } };
 }
 
 /**
- * Encodes a history as gzipped JSON, and drops the oldest periods until it fits into `maxBytes`. It leaves out the
- * memory of URLs if that alone is too large. The result is empty if even the list of members does not fit.
+ * Encodes a history as gzipped JSON, and drops the oldest outages until it fits into `maxBytes`. If that is not enough,
+ * it leaves out the memory of URLs, and then the first servers. The result is empty if even the list of members does
+ * not fit.
  */
 export async function encodeHistory(
   observed: StoredHistory,
@@ -95,7 +110,7 @@ export async function encodeHistory(
   maxBytes: number,
   trust?: MeshTrust,
 ): Promise<Uint8Array> {
-  const { until, isFinal } = observed;
+  const { until, isFinal, firstServers } = observed;
   const watch = observed.watch?.urls.length === 0 ? undefined : observed.watch;
   const ends = [...observed.members.values()].flatMap(({ periods }) => periods.map(({ end = until }) => end));
   ends.sort((a, b) => b - a);
@@ -109,12 +124,15 @@ export async function encodeHistory(
       until,
       isFinal,
       members: [...members].slice(0, MAX_MEMBERS),
+      firstServers,
       watch,
     });
     const bytes = await promisify(gzip)(json);
     if (bytes.length <= maxBytes) return bytes;
-    if (kept === 0)
-      return watch ? encodeHistory({ ...observed, watch: undefined }, mesh, maxBytes, trust) : Uint8Array.of();
+    if (kept === 0 && watch) return encodeHistory({ ...observed, watch: undefined }, mesh, maxBytes, trust);
+    if (kept === 0 && firstServers)
+      return encodeHistory({ ...observed, firstServers: undefined }, mesh, maxBytes, trust);
+    if (kept === 0) return Uint8Array.of();
     kept = Math.floor((0.9 * kept * maxBytes) / bytes.length);
   }
 }

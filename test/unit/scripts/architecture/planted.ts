@@ -216,6 +216,7 @@ const FORBIDDEN: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'memberlist/outages': 'memberlist/port',
     'memberlist/port': 'memberlist/services',
     'memberlist/services': 'memberlist/json',
+    'memberlist/first-server': 'memberlist/port',
     'memberlist/json': 'memberlist/services',
     directives: 'gossip',
     metrics: 'store',

@@ -21,6 +21,8 @@ const POD: PodRecording = {
   causes: {},
   messages: [],
   periods: [],
+  firstServers: [],
+  adoptedFirstServers: [],
 };
 
 const factsIn = (text: string) => text.split(' ') as Fact[];

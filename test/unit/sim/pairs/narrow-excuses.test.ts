@@ -15,7 +15,7 @@ function changesOf<Word>(before: readonly Word[], timeline: Timeline<Word>): Cha
 /** Judges a pod of `us` that prefers `eu`. Returns the time and the excuse of each finding. */
 function judged(rule: Rule, eu: Timeline<Fact>, us: Timeline<Fact>, seen: Partial<PodRecording>): readonly string[] {
   const facts = { eu: changesOf<Fact>(['works'], eu), us: changesOf<Fact>(['works'], us) };
-  const nothing = { lists: [], causes: {}, messages: [], periods: [] };
+  const nothing = { lists: [], causes: {}, messages: [], periods: [], firstServers: [], adoptedFirstServers: [] };
   const pod = { name: 'us1', site: 'us', favourite: 'eu', from: -60, to: 240, ...nothing, ...seen };
   const truth = new Truth({ name: 'made up', truth: facts, pods: [pod] });
   return rule(truth, pod).map(({ at, excuse }) => `${at} ${excuse ?? 'FAILED'}`);
