@@ -7,7 +7,7 @@ import { editSettings, mergeBlock } from '../../cluster/lab/settings.ts';
 const GUIDE = 'install/sidecar.md';
 
 /** The preflight refuses the manual's placeholder for a registry. */
-export const withOwnImage = (text: string): string => text.replaceAll('registry.example.com', 'own.example.com');
+const withOwnImage = (text: string): string => text.replaceAll('registry.example.com', 'own.example.com');
 
 /** A file of examples/sidecar without the comment that introduces it. */
 export const sidecarExample = (name: string): string =>
