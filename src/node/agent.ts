@@ -38,7 +38,7 @@ import { version } from '../platform/process/version.ts';
 import { createDefaultFolder } from '../state/data-folder.ts';
 import { HistoryKeeper } from '../state/history/keeper.ts';
 import { historyStores } from '../state/history/stores.ts';
-import { memberFigures } from './diagnostics/member-figures.ts';
+import { listFigures } from './diagnostics/member-figures.ts';
 import { publishRestartProblem } from './diagnostics/restart-check.ts';
 import { MusterNode } from './muster-node.ts';
 import type { NodeOptions } from './options.ts';
@@ -214,7 +214,7 @@ export async function openAgent(
         // Start the service monitor first, so that the node's first record includes the service and a restart of the
         // agent does not hide it.
         service.start(overrides.state);
-        await node.start(() => port.members().map(memberFigures));
+        await node.start(() => listFigures(port));
         const addresses = await http.listen();
         // Begin the calls between this member's pods only now, because starting the HTTP server would delay them.
         service.nodeStarted();

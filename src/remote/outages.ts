@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type * as z from 'zod';
 import { err, ok } from '../base/result.ts';
-import type { MemberOutages } from '../memberlist/json/outage-text.ts';
 import { OUTAGES_PATH } from '../memberlist/json/paths.ts';
 import { OUTAGES } from '../memberlist/json/response-shapes.ts';
 import { isPermanent, type Requested } from '../platform/net/json-client.ts';
@@ -19,15 +19,15 @@ const BY_LOGIN_MS = 2_000;
 
 /**
  * Fetches the history of outages that belongs to a memberlist which the caller has just read from `node`. The result
- * is empty if the address does not offer a history, like a proxy that hides the route.
+ * is undefined if the address does not offer a history, like a proxy that hides the route.
  *
- * @param id limits the history to one member
+ * @param id limits the outages to one member
  */
 export async function fetchOutages(
   node: NodeAccess,
   id?: string,
   options: RequestOptions = {},
-): Requested<readonly MemberOutages[]> {
+): Requested<z.infer<typeof OUTAGES> | undefined> {
   const { cluster } = node;
   const path = id === undefined ? OUTAGES_PATH : `${OUTAGES_PATH}?id=${encodeURIComponent(id)}`;
   const limits = node.read === undefined ? options : { signal: AbortSignal.timeout(BY_LOGIN_MS) };
@@ -38,8 +38,8 @@ export async function fetchOutages(
     await delay(RETRY_MS);
     response = await request();
   }
-  if (!response.ok) return isPermanent(response.error) ? ok([]) : response;
+  if (!response.ok) return isPermanent(response.error) ? ok(undefined) : response;
   // A login may have switched to another cluster, whose history would not match the caller's memberlist.
   if (node.cluster !== cluster) return err({ message: 'the cluster that sent the list has not returned them' });
-  return ok(response.value.value.members);
+  return ok(response.value.value);
 }

@@ -1,5 +1,4 @@
 import { err, ok } from '../../base/result.ts';
-import type { MemberOutages } from '../../memberlist/json/outage-text.ts';
 import { lastResortIds } from '../../memberlist/services/last-resort.ts';
 import type { ExitCode } from '../../platform/process/exit-code.ts';
 import { fetchEvents, fetchInfo, fetchMemberlist } from '../../remote/agent-api.ts';
@@ -14,7 +13,7 @@ import { warn } from '../terminal/complain.ts';
 import { documentText } from '../terminal/document.ts';
 import { parseOutput } from '../terminal/flags.ts';
 import { asLines } from '../terminal/text.ts';
-import { descriptionLines } from './text.ts';
+import { type DescriptionOptions, descriptionLines } from './text.ts';
 
 const COMMAND = 'muster describe';
 
@@ -37,25 +36,31 @@ export async function runDescribe(id: string, flags: MeshFlags & OutputFlags): P
     const own = events.value.filter(({ event }) => event.id === id);
     if (form !== 'text') {
       const document = { member: raw[members.indexOf(member)], events: own.map((each) => each.raw) };
-      const history = await historyOf(node.value, id);
-      return ok(documentText({ ...document, ...(history && { history }) }, form));
+      const { history, firstServers } = await historyOf(node.value, id);
+      return ok(
+        documentText({ ...document, ...(history && { history }), ...(firstServers && { firstServers }) }, form),
+      );
     }
-    const about = own.map(({ event }) => event);
+    const about = events.value.flatMap(({ event }) => (event.id === id || event.previous === id ? event : []));
     const person = await fetchPerson(node.value, flags.mesh, [member]);
     const info = await fetchInfo(node.value);
     const isOutdated = info.ok && info.value.value.readiness.outdatedIds?.includes(id);
     // The outages are fetched last, because this request can make a login switch to another agent.
-    const history = await historyOf(node.value, id);
+    const past = await historyOf(node.value, id);
     const isLastResort = lastResortIds(members).includes(id);
-    const options = { asOf, color, terminal, relays, person, isOutdated, isLastResort, history };
+    const options = { asOf, color, terminal, relays, person, isOutdated, isLastResort, ...past };
     return ok(asLines(descriptionLines(member, about, options)));
   });
 }
 
-/** Fetches a member's outages. If that fails, it only warns, because the rest of the description is still of use. */
-async function historyOf(node: NodeAccess, id: string): Promise<MemberOutages | undefined> {
+/** Fetches a member's outages and the first servers. If that fails, it only warns, because the rest is still of use. */
+async function historyOf(node: NodeAccess, id: string): Promise<Pick<DescriptionOptions, 'history' | 'firstServers'>> {
   const history = await fetchOutages(node, id);
-  if (history.ok) return history.value.find((member) => member.id === id);
+  if (history.ok)
+    return {
+      history: history.value?.members.find((member) => member.id === id),
+      firstServers: history.value?.firstServers,
+    };
   warn(COMMAND, `the outages cannot be read: ${history.error.message}`);
-  return undefined;
+  return {};
 }

@@ -3,6 +3,7 @@ import { LISTED_FIELDS } from '../../base/member-fields.ts';
 import { pemBlocks } from '../../base/pem.ts';
 import { messageBeyondCause } from '../../base/service-causes.ts';
 import { firstOf } from '../../base/text.ts';
+import { type FirstServers, firstServerLines } from '../../memberlist/json/first-server-text.ts';
 import { type MemberOutages, ongoingOutage, outageLines } from '../../memberlist/json/outage-text.ts';
 import { RECORD_MISSING } from '../../memberlist/port/readiness.ts';
 import { AS_LAST_RESORT } from '../../memberlist/services/last-resort.ts';
@@ -26,12 +27,13 @@ import { pastTime, zonedTime } from '../terminal/time.ts';
 
 const MAX_EVENTS = 20;
 const MAX_OUTAGES = 5;
+const MAX_FIRST_SERVERS = 10;
 /** How many outbound members the description of their relay names at most. */
 const MAX_SERVED = 10;
 
 type Fact = readonly [name: string, texts: readonly string[], style?: Style | undefined];
 
-interface DescriptionOptions {
+export interface DescriptionOptions {
   /** Reference time for ages, in milliseconds since 1970. */
   readonly asOf: number;
   readonly color: boolean;
@@ -47,6 +49,7 @@ interface DescriptionOptions {
   /** Whether clients get the member's server as a last resort. */
   readonly isLastResort?: boolean;
   readonly history?: MemberOutages | undefined;
+  readonly firstServers?: FirstServers | undefined;
 }
 
 /**
@@ -57,7 +60,17 @@ interface DescriptionOptions {
 export function descriptionLines(
   member: JudgedMember,
   events: readonly ListedEvent[],
-  { asOf, color, terminal = false, relays, person, isOutdated, isLastResort, history }: DescriptionOptions,
+  {
+    asOf,
+    color,
+    terminal = false,
+    relays,
+    person,
+    isOutdated,
+    isLastResort,
+    history,
+    firstServers,
+  }: DescriptionOptions,
 ): string[] {
   const { state, verdict } = member;
   const health = member.verdict.category;
@@ -78,7 +91,11 @@ export function descriptionLines(
     ['Agent', [agent], stateStyle(shownState(member))],
     ...ifPresent('Last error', member.lastError),
     ...serviceFacts(member, verdict.serviceNote?.text, asOf, outSince === undefined),
-    ['Clients', isLastResort === true ? [`get this server ${AS_LAST_RESORT}`] : [], 'warning'],
+    [
+      'Clients',
+      isLastResort === true ? [`get this server ${AS_LAST_RESORT}`] : behindTexts(member, firstServers),
+      'warning',
+    ],
     ...(person === undefined ? [] : [['Your role', [roleText(member.id, person)]] as const]),
     ...listedFacts(member, true),
     ...(usesKubernetes(state, member.apiServer) ? kubernetesFacts(member, asOf) : []),
@@ -93,6 +110,7 @@ export function descriptionLines(
     ['Broken links', linkSentences(verdict.brokenLinks).map(({ text }) => text)],
     ['Last seen', [pastTime(member.lastSeen, asOf)]],
     ...listedFacts(member, false),
+    ['First server', firstServers === undefined || member.service === undefined ? [] : firstServerTexts(firstServers)],
     ['Outages', history === undefined ? [] : outageTexts(history)],
   ];
   const widest = Math.max(...facts.map(([name]) => name.length + 1));
@@ -117,6 +135,25 @@ function outageTexts(history: MemberOutages): readonly string[] {
     lines.length > MAX_OUTAGES ? `${seen}; the latest entries (-o json has all):` : seen,
     ...lines.slice(-MAX_OUTAGES),
   ];
+}
+
+function firstServerTexts(history: FirstServers): readonly string[] {
+  const lines = firstServerLines(history).map(({ start, end, length, name, remark, cause }) => {
+    const until = end === undefined ? '' : `, until ${zonedTime(new Date(end))}`;
+    return `${zonedTime(new Date(start))}  ${name}${remark} (${length}${until}): ${cause}`;
+  });
+  const seen = `whom clients got from this agent since ${zonedTime(new Date(history.since))}`;
+  return [
+    lines.length > MAX_FIRST_SERVERS ? `${seen}; the latest entries (-o json has all):` : seen,
+    ...lines.slice(-MAX_FIRST_SERVERS),
+  ];
+}
+
+/** Says whom clients get while a member is held back or listed last. */
+function behindTexts({ id, listing }: JudgedMember, history: FirstServers | undefined): readonly string[] {
+  const first = history?.periods.find(({ end }) => end === undefined)?.server;
+  if (first === undefined || (listing !== 'heldBack' && listing !== 'last')) return [];
+  return [first === id ? 'get this server first, because there is no better one' : `get ${first} first`];
 }
 
 function listedFacts({ state }: JudgedMember, areProminent: boolean): readonly Fact[] {

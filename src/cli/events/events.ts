@@ -13,7 +13,8 @@ import { endSignal, note, poll } from '../terminal/poll.ts';
 import { type StandardOutput, standardOutput } from '../terminal/standard-output.ts';
 import { asLines } from '../terminal/text.ts';
 import { dateTime } from '../terminal/time.ts';
-import { EventTail, eventLine, narratedLines, newest } from './text.ts';
+import { withEarlierFirstServers } from './earlier.ts';
+import { EventTail, eventLine, narratedLines, newest, type ShownEvent } from './text.ts';
 
 /** The unparsed flags of `muster events`. */
 export interface EventsFlags extends OutputFlags {
@@ -60,7 +61,12 @@ export async function runEvents(flags: EventsFlags & MeshFlags): Promise<ExitCod
   }
   const fetched = await fetchEvents(request.node);
   if (!fetched.ok) return failed('muster events', fetched.error.message);
-  output.write(asLines(newest(linesOf(fetched.value, request, output), request.last)));
+  const events = fetched.value.map(({ event }) => event);
+  const lines =
+    request.form === 'json'
+      ? linesOf(fetched.value, request, output)
+      : textLines(await withEarlierFirstServers(request.node, events), output);
+  output.write(asLines(newest(lines, request.last)));
   return ExitCode.ok;
 }
 
@@ -96,11 +102,19 @@ async function followEvents(request: EventsRequest, output: StandardOutput): Pro
 function linesOf(
   received: readonly ReceivedEvent[],
   { form }: EventsRequest,
-  { terminal, color }: StandardOutput,
+  output: StandardOutput,
   stream?: Narrator,
 ): readonly string[] {
   if (form === 'json') return received.map(({ raw }) => escapedJson(JSON.stringify(raw)));
   const events = received.map(({ event }) => event);
+  return textLines(events, output, stream);
+}
+
+function textLines(
+  events: readonly ShownEvent[],
+  { terminal, color }: StandardOutput,
+  stream?: Narrator,
+): readonly string[] {
   // A pipe gets one line per event in a fixed format, because scripts rely on its words and columns.
   if (!terminal) return events.map((event) => eventLine(event, color, dateTime));
   return narratedLines(events, color, stream);

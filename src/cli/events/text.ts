@@ -4,6 +4,9 @@ import { type Style, styled } from '../../platform/observability/colors.ts';
 import type { ListedEvent, ReceivedEvent } from '../../remote/agent-api.ts';
 import { zonedTime } from '../terminal/time.ts';
 
+/** An event that only the history still has lacks a sequence number. */
+export type ShownEvent = Omit<ListedEvent, 'seq'>;
+
 const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
   healthy: 'good',
   suspected: 'warning',
@@ -17,7 +20,7 @@ const STYLES: Readonly<Record<ChangeDescription['icon'], Style | undefined>> = {
  * Formats an event for a pipe as one line, safe to print: `2026-11-21 12:30:01 UTC prod-eu is DEAD (connection
  * refused)`.
  */
-export function eventLine(event: ListedEvent, color: boolean, timeText = zonedTime): string {
+export function eventLine(event: ShownEvent, color: boolean, timeText = zonedTime): string {
   return timedLine(timeText(timeOfEvent(event)), describeChange(event), color);
 }
 
@@ -26,7 +29,7 @@ export function eventLine(event: ListedEvent, color: boolean, timeText = zonedTi
  *
  * @param stream remembers what has been printed; pass it if more events will follow
  */
-export function narratedLines(events: readonly ListedEvent[], color: boolean, stream?: Narrator): readonly string[] {
+export function narratedLines(events: readonly ShownEvent[], color: boolean, stream?: Narrator): readonly string[] {
   return narrate(events, stream).map(({ at, description }) => timedLine(zonedTime(new Date(at)), description, color));
 }
 

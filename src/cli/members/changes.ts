@@ -88,7 +88,7 @@ function sentencesOf(before: JudgedMember, after: JudgedMember, narrator: Narrat
   if (isSameState && changes.length === 0) return [];
   const account = accountFor(kind, changes, { cause: after.service?.cause });
   const { id, orphaned, lastError } = after;
-  const change = { id, kind, orphaned, lastError, changes, unjudged, ...account };
+  const change = { id, kind, from: before.peerState, orphaned, lastError, changes, unjudged, ...account };
   const description = narrator === undefined ? describeChange(change) : narrator.tell(change);
   return description === undefined ? [] : [description.line];
 }

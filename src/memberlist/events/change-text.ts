@@ -20,7 +20,8 @@ export interface ReportedChange {
   readonly id: string;
   /** A {@link JournalKind}. An unknown kind is shown as it is. */
   readonly kind: string;
-  /** The state of the member's agent after the change. */
+  /** The state of the member's agent before and after the change. */
+  readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly address?: string | undefined;
   readonly orphaned?: boolean | undefined;
@@ -32,6 +33,9 @@ export interface ReportedChange {
   readonly seconds?: number | undefined;
   readonly next?: string | undefined;
   readonly suppressed?: number | undefined;
+  readonly server?: string | undefined;
+  readonly previous?: string | undefined;
+  readonly choice?: string | undefined;
   readonly changes: readonly ReportedField[];
 }
 
@@ -53,7 +57,7 @@ export interface Headline extends Pick<ChangeDescription, 'icon' | 'text'> {
   readonly cause?: string | undefined;
 }
 
-const DESCRIPTIONS: Readonly<Record<JournalKind, Headline>> = {
+const DESCRIPTIONS: Readonly<Record<Exclude<JournalKind, 'firstServer'>, Headline>> = {
   joined: { icon: 'healthy', text: 'joined' },
   suspected: { icon: 'suspected', text: 'is SUSPECTED_DEAD' },
   died: { icon: 'dead', text: 'is DEAD' },
@@ -123,7 +127,7 @@ const WORDS: { readonly [Field in FieldChange['field'] | 'problems' | 'place']?:
  */
 export function describeChange(change: ReportedChange, headline?: Headline): ChangeDescription {
   const { id, kind, address, orphaned, lastError } = change;
-  const known = headline ?? (Object.hasOwn(DESCRIPTIONS, kind) ? DESCRIPTIONS[kind as JournalKind] : undefined);
+  const known = headline ?? usualHeadline(change);
   const origin = kind === 'joined' && address !== undefined && !isOutboundAddress(address) ? ` from ${address}` : '';
   const length = change.seconds === undefined ? '' : ` for ${lengthText(change.seconds * 1_000)}`;
   const stays = change.next === undefined ? '' : ', and stays out for another reason';
@@ -146,6 +150,15 @@ export function describeChange(change: ReportedChange, headline?: Headline): Cha
   const line = `${visible(id)}${head}${details.length > 0 ? ': ' : ''}${details.join('; ')}`;
   const icon = (isMereChange ? worstNews(fields) : known?.icon) ?? 'note';
   return { icon: isPlanned && icon === 'dead' ? 'left' : icon, text, cause, details, line };
+}
+
+function usualHeadline({ kind, server, previous, choice }: ReportedChange): Headline | undefined {
+  if (kind !== 'firstServer')
+    return Object.hasOwn(DESCRIPTIONS, kind) ? DESCRIPTIONS[kind as keyof typeof DESCRIPTIONS] : undefined;
+  if (server === undefined) return { icon: 'dead', text: 'is no longer first, and clients get no server' };
+  const icon = choice === 'preferred' ? 'healthy' : 'note';
+  if (server === previous) return { icon, text: 'stays first for clients' };
+  return { icon, text: `is now first for clients${previous === undefined ? '' : `, instead of ${previous}`}` };
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { NodeId, UnixMillis, Version } from '../../base/brands.ts';
+import { type NodeId, nodeId, type UnixMillis, type Version } from '../../base/brands.ts';
 import type { NodeMetadata } from '../../base/metadata.ts';
 import type { GossipEvent } from '../../gossip/contract/event.ts';
 import { type Facts, type FieldChange, fieldChanges } from './field-changes.ts';
@@ -15,6 +15,11 @@ const SHARE = 10;
  */
 const OUTAGE_KEPT_MS = 600_000;
 const MAX_OUTAGES_KEPT = 4_000;
+/**
+ * The changes of the first server have this room of their own. They neither push out other entries nor lose one from
+ * their middle, so a command can take all earlier ones from the history.
+ */
+const MAX_FIRST_SERVERS = 50;
 
 /**
  * The most entries per minute for new versions of one member that leave its state unchanged. A member may publish a
@@ -42,7 +47,23 @@ export type JournalKind =
   | 'removed'
   | 'isolated'
   | 'reconnected'
+  | 'firstServer'
   | OutageEntry['kind'];
+
+/** A change of the server that clients get first, or of the reason why a fallback is first. */
+export interface FirstServerChange {
+  /** It is absent if clients get no server. */
+  readonly server?: string;
+  /** The server that was first until then. It is absent if clients got none. */
+  readonly previous?: string;
+  /** The kind of the period that begins. */
+  readonly choice: string;
+  readonly cause: string;
+  /** When the change happened, if the limit on reports has kept it back. */
+  readonly end?: number;
+  /** How many changes were left out before this one. */
+  readonly suppressed?: number;
+}
 
 /** The start or the end of an outage, or of a time in which a member was unreachable. */
 export interface OutageEntry {
@@ -72,7 +93,10 @@ export interface Account {
   readonly cause?: string | undefined;
 }
 
-export interface JournalEntry extends Partial<Omit<OutageEntry, 'kind' | 'id' | 'cause'>>, Account {
+export interface JournalEntry
+  extends Partial<Omit<OutageEntry, 'kind' | 'id' | 'cause'>>,
+    Partial<Omit<FirstServerChange, 'cause'>>,
+    Account {
   /**
    * The sequence number, which starts at 1 in each process. A gap shows that entries were dropped from the full
    * journal.
@@ -113,6 +137,7 @@ export class Journal {
   readonly #entries: JournalEntry[] = [];
   /** The recent entries about outages, whether or not `#entries` still has them. */
   readonly #outages: JournalEntry[] = [];
+  readonly #firstServers: JournalEntry[] = [];
   readonly #known = new Map<NodeId, Known>();
   /** The number of entries of each member that has any. */
   readonly #counts = new Map<NodeId, number>();
@@ -136,7 +161,7 @@ export class Journal {
 
   /** All entries, oldest first. */
   entries(): readonly JournalEntry[] {
-    return [...new Set([...this.#outages, ...this.#entries])].toSorted((a, b) => a.seq - b.seq);
+    return [...new Set([...this.#outages, ...this.#firstServers, ...this.#entries])].toSorted((a, b) => a.seq - b.seq);
   }
 
   /**
@@ -193,6 +218,14 @@ export class Journal {
 
   noteOutage(entry: OutageEntry, at: UnixMillis): void {
     this.#add({ at, ...entry, changes: [] });
+  }
+
+  /** The entry is about the server that is first now, or else about the one that was. */
+  noteFirstServer(change: FirstServerChange, at: UnixMillis): void {
+    this.#seq += 1;
+    const id = nodeId(change.server ?? change.previous ?? this.#self);
+    this.#firstServers.push({ seq: this.#seq, at, kind: 'firstServer', id, ...change, changes: [] });
+    if (this.#firstServers.length > MAX_FIRST_SERVERS) this.#firstServers.shift();
   }
 
   #noteMember(

@@ -46,9 +46,9 @@ function changeWords(
   narrator: Narrator | undefined,
 ): ReturnType<LogWording> {
   const { member: id, reason, suppressed, changes = [], ...rest } = fields as MemberFields;
-  const outageKind = narrator && OUTAGE_KINDS.get(code);
-  if (code !== 'MEMBER_CHANGED' && outageKind === undefined) return undefined;
-  const kind = outageKind ?? kindOf(rest, changes.length > 0) ?? kindOfState(rest);
+  const ownKind = code === 'FIRST_SERVER_CHANGED' ? 'firstServer' : narrator && OUTAGE_KINDS.get(code);
+  if (code !== 'MEMBER_CHANGED' && ownKind === undefined) return undefined;
+  const kind = ownKind ?? kindOf(rest, changes.length > 0) ?? kindOfState(rest);
   const change: ReportedChange = { ...rest, id, kind, changes, orphaned: reason === 'relays_down' };
   const description = narrator === undefined ? describeChange(change) : narrator.tell(change);
   if (description === undefined) return 'said';

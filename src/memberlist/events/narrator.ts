@@ -124,11 +124,16 @@ export function timeOfEvent({ at, end }: Pick<TimedChange, 'at' | 'end'>): Date 
 }
 
 function lineOf(event: ReportedChange, story: Story): ChangeDescription | undefined {
+  if (event.kind === 'firstServer') return describeChange(event);
   if (event.kind === 'outageEnded') return endOfOutage(event, story);
   if (event.kind === 'outageBegan') story.awaitsEnd = true;
   const maintenance = changeOf(event, 'serviceMaintenance');
   if (maintenance !== undefined)
     return maintenance.to ? reasonLine(maintenance, event, story) : endOfMaintenance(event, story);
+  if (story.trouble === 'MAINTENANCE' && event.kind === 'returned' && event.from === 'DEAD') {
+    const text = 'is still in maintenance, and its agent is back';
+    return describeChange({ ...event, changes: changesBesideTrouble(event) }, { icon: 'left', text, cause: '' });
+  }
   const trouble = judgedTrouble(event, story);
   if (trouble !== undefined) return isNews(trouble, event, story) ? begin(trouble, event, story) : otherChanges(event);
   if (story.trouble !== undefined && endsTrouble(event, story.trouble)) return recovery(event, story);

@@ -105,7 +105,7 @@ function changeSince(before: Finding, id: NodeId, order: string, candidates: Rea
   return candidates.has(favourite.id) ? 'the labels changed' : `the server of ${favourite.id} was removed`;
 }
 
-function troubleOf({ record: { id }, place, condition, cause }: Row, outage: Condition | undefined): Trouble {
+function troubleOf({ record: { id }, place, condition, cause, hold }: Row, outage: Condition | undefined): Trouble {
   if (PLACES[place].listing === 'heldBack')
     return { id, state: 'was held back after a repeated failure', over: 'its hold ended' };
   if (condition?.kind === 'maintenance')
@@ -113,7 +113,8 @@ function troubleOf({ record: { id }, place, condition, cause }: Row, outage: Con
   if (condition?.kind === 'stopped') return { id, state: 'was stopped', over: 'it was back' };
   if (condition?.kind === 'failure') {
     const detail = [outage?.cause, cause].find((each) => each !== undefined && each !== UNCONFIRMED);
-    return { id, state: 'failed', detail: detail ?? UNCONFIRMED, over: 'it worked again', isVague: !detail };
+    const isVague = detail === undefined && hold.state === 'starting';
+    return { id, state: 'failed', detail: detail ?? UNCONFIRMED, over: 'it worked again', isVague };
   }
   if (isWorking(PLACES[place].listing))
     return { id, state: 'was not yet confirmed to work', over: 'it worked again', isVague: true };

@@ -1,7 +1,8 @@
 import type { Now } from '../../base/brands.ts';
+import type { FirstServerChange } from '../events/journal.ts';
 import type { OutageHistory } from '../outages/outages.ts';
 import { type DefaultList, type Finding, findFirstServer } from './finding.ts';
-import { type FirstServerReport, FirstServerReports } from './reports.ts';
+import { FirstServerReports } from './reports.ts';
 
 /** Writes into the history which server clients get first, and reports each change. */
 export class FirstServerRecorder {
@@ -9,7 +10,7 @@ export class FirstServerRecorder {
   readonly #reports: FirstServerReports;
   #finding: Finding | undefined;
 
-  constructor(history: OutageHistory, report: (report: FirstServerReport) => void = () => undefined) {
+  constructor(history: OutageHistory, report: (change: FirstServerChange) => void = () => undefined) {
     this.#history = history;
     this.#reports = new FirstServerReports(report);
   }

@@ -1,28 +1,11 @@
+import type { FirstServerChange } from '../events/journal.ts';
 import { LASTING_MS, MAX_REPORTS, WINDOW_MS } from '../outages/outage-reports.ts';
 import type { Condition } from '../outages/timeline.ts';
 
-/** A change of the first server, or of the reason why a fallback is first. */
-export interface FirstServerReport {
-  /** The server that clients get first. It is absent if they get none. */
-  readonly server?: string;
-  /** The server of the report before, and for how long it was first. */
-  readonly previous?: string;
-  readonly previousSeconds?: number;
-  /** The kind of the period that begins. */
-  readonly next: string;
-  readonly cause: string;
-  /** When the change happened, by the wall clock, if the limit on reports has kept it back. */
-  readonly end?: number;
-  /** How many changes were left out before this one. */
-  readonly suppressed?: number;
-}
-
-/** A first server as the reports know it. All times are monotonic. */
+/** A first server, and the monotonic time since which it has been first for its present reason. */
 interface Seen {
   readonly condition: Condition;
   readonly at: number;
-  /** Since when this server has been first, whatever the reason. */
-  readonly firstAt: number;
 }
 
 /**
@@ -30,14 +13,14 @@ interface Seen {
  * an agent finds at its start is no change. The last change of a flapping server is always reported.
  */
 export class FirstServerReports {
-  readonly #tell: (report: FirstServerReport) => void;
+  readonly #tell: (report: FirstServerChange) => void;
   #present: Seen | undefined;
   /** What was first before {@link #present}, while that has not been reported. */
   #previous: Seen | undefined;
   #window = { at: 0, told: 0 };
   #suppressed = 0;
 
-  constructor(tell: (report: FirstServerReport) => void) {
+  constructor(tell: (report: FirstServerChange) => void) {
     this.#tell = tell;
   }
 
@@ -46,9 +29,8 @@ export class FirstServerReports {
     const before = this.#present;
     if (before !== undefined && !isChange(before.condition, condition)) return;
     if (this.#previous !== undefined) this.#suppressed += 1;
-    const isSameServer = before !== undefined && before.condition.server === condition.server;
     this.#previous = before;
-    this.#present = { condition, at: now, firstAt: isSameServer ? before.firstAt : now };
+    this.#present = { condition, at: now };
   }
 
   review(now: number, wall: number): void {
@@ -63,8 +45,7 @@ export class FirstServerReports {
     this.#tell({
       ...(server !== undefined && { server }),
       ...(from !== undefined && { previous: from }),
-      ...(from !== server && { previousSeconds: Math.round(present.at - previous.firstAt) / 1_000 }),
-      next: kind,
+      choice: kind,
       cause,
       ...(now > present.at && { end: Math.round(wall - (now - present.at)) }),
       ...(this.#suppressed > 0 && { suppressed: this.#suppressed }),

@@ -1,7 +1,7 @@
 /** The outages of a member as the API serves them, and in the words of the page and `muster describe`. */
 import type * as z from 'zod';
 import { lengthText } from '../../base/duration.ts';
-import { lengthOf, MIN_GAP_MS, type Timeline } from '../outages/timeline.ts';
+import { lengthOf, MIN_GAP_MS, type Period, type Timeline } from '../outages/timeline.ts';
 import type { Category } from '../verdict/verdict.ts';
 import type { OUTAGES } from './response-shapes.ts';
 
@@ -11,8 +11,10 @@ const MIN_GAP_SECONDS = MIN_GAP_MS / 1_000;
 
 const KIND_NAMES = { failure: 'Failure', maintenance: 'Maintenance', stopped: 'Stopped', unobserved: 'Not observed' };
 
-export function outagesJson(id: string, { since, periods }: Timeline, until: number): MemberOutages {
-  const all = periods.map((period) => ({
+type PeriodJson = MemberOutages['outages'][number];
+
+export function periodJson(period: Period, until: number): PeriodJson {
+  return {
     kind: period.kind,
     start: new Date(period.start).toISOString(),
     end: period.end === undefined ? undefined : new Date(period.end).toISOString(),
@@ -20,7 +22,12 @@ export function outagesJson(id: string, { since, periods }: Timeline, until: num
     count: period.count,
     cause: period.cause,
     ...(period.earlierCauses && { earlierCauses: [...period.earlierCauses] }),
-  }));
+    ...(period.latestCause !== undefined && { latestCause: period.latestCause }),
+  };
+}
+
+export function outagesJson(id: string, { since, periods }: Timeline, until: number): MemberOutages {
+  const all = periods.map((period) => periodJson(period, until));
   return {
     id,
     since: new Date(since).toISOString(),
@@ -45,18 +52,33 @@ export function ongoingOutage<Outage extends { readonly kind: string; readonly e
 export function outageLines({ since, outages, notObserved }: MemberOutages) {
   const gaps = notObserved.filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
   const unseen = spansOf(notObserved).filter(({ seconds }) => seconds >= MIN_GAP_SECONDS);
-  const lines = [...outages, ...gaps].map(({ kind, start, end, seconds, count, cause, earlierCauses }) => {
+  const lines = [...outages, ...gaps].map((period) => {
+    const { kind, start, end } = period;
     const isPartlySeen =
       start === since || (kind !== 'unobserved' && unseen.some((span) => span.end === start || span.start === end));
-    const length = `${isPartlySeen ? 'at least ' : ''}${lengthText(seconds * 1_000)}`;
     return {
       start: Date.parse(start),
-      length: `${count > 1 ? `${count} times, ${length} in all` : length}${end === undefined ? ', ongoing' : ''}`,
+      length: periodLength(period, isPartlySeen),
       name: Object.entries(KIND_NAMES).find(([known]) => known === kind)?.[1] ?? kind,
-      cause: earlierCauses === undefined ? cause : `${cause} (earlier: ${earlierCauses.join('; ')})`,
+      cause: causeText(period),
     };
   });
   return lines.toSorted((a, b) => a.start - b.start);
+}
+
+export function periodLength({ end, seconds, count }: PeriodJson, isPartlySeen: boolean): string {
+  const length = `${isPartlySeen ? 'at least ' : ''}${lengthText(seconds * 1_000)}`;
+  return `${count > 1 ? `${count} times, ${length} in all` : length}${end === undefined ? ', ongoing' : ''}`;
+}
+
+/**
+ * An ongoing failure leads with its present cause, as the other views do. One that has ended leads with the cause that
+ * explains it best, because the last one is often only an ingress that lagged behind the recovery.
+ */
+function causeText({ end, cause, earlierCauses, latestCause }: PeriodJson): string {
+  if (latestCause === undefined)
+    return earlierCauses === undefined ? cause : `${cause} (earlier: ${earlierCauses.join('; ')})`;
+  return end === undefined ? `${latestCause} (earlier: ${cause})` : `${cause} (later: ${latestCause})`;
 }
 
 /** Joins the unobserved periods that touch, whatever their causes. */

@@ -49,7 +49,7 @@ export interface MembershipPort {
    */
   defaultList?(): readonly { readonly id: NodeId }[] | undefined;
   /** Returns how much longer a member's hold lasts if its server keeps working. Only an agent has this method. */
-  holdLeftMs?(id: NodeId): number | undefined;
+  holdLeftMs?(id: string): number | undefined;
   /** True while the gossip server listens. */
   listening(): boolean;
   /**

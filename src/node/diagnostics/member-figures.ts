@@ -1,7 +1,17 @@
+import type { MembershipPort } from '../../memberlist/port/port.ts';
 import { showsAuthServer } from '../../memberlist/verdict/auth-server.ts';
 import type { JudgedMember } from '../../memberlist/verdict/member-facts.ts';
 import { isChecked } from '../../memberlist/verdict/service.ts';
 import type { MemberFigures } from '../../metrics/member-gauges.ts';
+
+/** Returns the values that the metrics report for each member of a list. */
+export function listFigures(port: MembershipPort): readonly MemberFigures[] {
+  const list = port.defaultList?.();
+  return port.members().map((member) => {
+    const hasPlace = list !== undefined && member.service?.url !== undefined;
+    return Object.assign(memberFigures(member), { isFirstServer: hasPlace ? list[0]?.id === member.id : undefined });
+  });
+}
 
 /** Returns the values that the metrics report for one member. */
 export function memberFigures(member: JudgedMember): MemberFigures {

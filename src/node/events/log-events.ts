@@ -3,7 +3,14 @@ import type { Millis, NodeId } from '../../base/brands.ts';
 import { unreachable } from '../../base/invariant.ts';
 import type { GossipEvent } from '../../gossip/contract/event.ts';
 import type { FieldChange } from '../../memberlist/events/field-changes.ts';
-import { type Account, accountFor, isMereRenewal, kindOf, type OutageEntry } from '../../memberlist/events/journal.ts';
+import {
+  type Account,
+  accountFor,
+  type FirstServerChange,
+  isMereRenewal,
+  kindOf,
+  type OutageEntry,
+} from '../../memberlist/events/journal.ts';
 import { LineLimiter, logAdmitted } from '../../platform/observability/line-limiter.ts';
 
 /** The `code` field in the log line of each gossip event. Stable, since alerts and searches rely on it. */
@@ -196,6 +203,19 @@ export function createOutageLog(logger: Logger, monotonic: () => Millis): (entry
     const level = fields.seconds === undefined && (fields.outage ?? 'failure') === 'failure' ? 'warn' : 'info';
     logAdmitted(logger, level, limiter.admitEach(code), { code, member: shown(id), ...fields }, message);
   };
+}
+
+/** Logs a change of the first server. Their number is limited already. */
+export function logFirstServer(logger: Logger, { server, previous, end, ...others }: FirstServerChange): void {
+  const fields = {
+    code: 'FIRST_SERVER_CHANGED',
+    member: shown(server ?? previous ?? ''),
+    ...(server !== undefined && { server: shown(server) }),
+    ...(previous !== undefined && { previous: shown(previous) }),
+    ...others,
+    ...(end !== undefined && { end: new Date(end).toISOString() }),
+  };
+  logger.info(fields, 'the server that clients get first has changed');
 }
 
 /**

@@ -6,7 +6,7 @@ import { removalCause } from '../../directives/revocation.ts';
 import type { Clock } from '../../driver/clock.ts';
 import type { CoreDriver } from '../../driver/core-driver.ts';
 import type { GossipEvent } from '../../gossip/contract/event.ts';
-import { type Account, Journal, type OutageEntry } from '../../memberlist/events/journal.ts';
+import { type Account, type FirstServerChange, Journal, type OutageEntry } from '../../memberlist/events/journal.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { Directives } from '../../store/directive-set.ts';
 import type { AbsentPeers } from '../../transport/absent-peers.ts';
@@ -17,7 +17,7 @@ import type { Sender, Turns } from '../../transport/turns.ts';
 import { validMetadataOf } from '../../wire/metadata.ts';
 import { recordGossipEvent } from './count-events.ts';
 import { DirectiveNews } from './directive-news.ts';
-import { createEventLog, createOutageLog } from './log-events.ts';
+import { createEventLog, createOutageLog, logFirstServer } from './log-events.ts';
 
 export interface NodeEventsOptions {
   readonly id: NodeId;
@@ -97,6 +97,15 @@ export class NodeEvents {
     this.#inOrder(() => {
       this.journal.noteOutage(entry, this.#options.clock().wall);
       this.#logOutage(entry);
+    });
+  }
+
+  /** Adds a change of the first server to the journal and the log, after the events that have caused it. */
+  takeFirstServer(change: FirstServerChange): void {
+    const at = this.#options.clock().wall;
+    this.#inOrder(() => {
+      this.journal.noteFirstServer(change, at);
+      logFirstServer(this.#options.logger, change);
     });
   }
 

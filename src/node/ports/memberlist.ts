@@ -5,6 +5,7 @@ import type { ServiceMonitor } from '../../checks/probes/service/monitor.ts';
 import { MAINTENANCE, maintenanceOf, maintenancesOf } from '../../directives/maintenance.ts';
 import { systemClock } from '../../driver/clock.ts';
 import type { MemberView } from '../../gossip/contract/view.ts';
+import { FirstServerRecorder } from '../../memberlist/first-server/recorder.ts';
 import type { UrlRequester } from '../../memberlist/judged-list.ts';
 import { JudgedMemberlist } from '../../memberlist/judged-list.ts';
 import { maintenanceStart } from '../../memberlist/outages/maintenance-start.ts';
@@ -96,6 +97,7 @@ export function judgedListOf(
   const list = new JudgedMemberlist(source, {
     clock: systemClock,
     outages: new OutageRecorder(history, (entry) => events.takeOutage(entry)),
+    firstServers: new FirstServerRecorder(history, (change) => events.takeFirstServer(change)),
     requester: config.cluster.checkLastKnown ? requester : undefined,
     awaitsMemory,
     tellSiblings: (id) => service.pod?.tellSiblings(id),

@@ -40,6 +40,7 @@ export class FakeAgent {
 
   #answer(path: string): string {
     if (path.endsWith('/info')) return JSON.stringify({ ...info(), mesh: this.mesh, startedAt: this.startedAt });
+    if (path.includes('/outages')) return JSON.stringify({ observer: 'us', since: this.startedAt, members: [] });
     if (!path.endsWith('/events')) return this.nonsense ?? JSON.stringify(this.members);
     return JSON.stringify([...this.events, ...this.removed.map((id) => changed({ id, kind: 'removed' }))]);
   }

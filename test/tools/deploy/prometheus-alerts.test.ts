@@ -69,6 +69,7 @@ test('Prometheus: a flapping server raises an alert, short certificates do not, 
   const all = { steady: 1, flapping: 1, paused: 1, unchecked: 1 };
   await until(agent, all);
   await until(service, { steady: SERVICE.ready, flapping: SERVICE.ready, paused: SERVICE.maintenance });
+  await until(queriesOf('Whom clients get')[0], { steady: 1 });
 
   startedAt = performance.now();
   await until(service, { steady: SERVICE.ready, flapping: SERVICE.notPassed, paused: SERVICE.maintenance });

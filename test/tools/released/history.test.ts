@@ -2,16 +2,17 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
-import { USABLE_SERVICES } from '../../../src/memberlist/json/response-shapes.ts';
+import { OUTAGES_PATH, SERVICES_PATH } from '../../../src/memberlist/json/paths.ts';
+import { OUTAGES, USABLE_SERVICES } from '../../../src/memberlist/json/response-shapes.ts';
 import { MIN_RECOVERY_MS, type Timeline } from '../../../src/memberlist/outages/timeline.ts';
 import { eventually } from '../../helpers/general/eventually.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
+import { runMuster } from '../../helpers/general/program.ts';
 import { startIngress } from '../../helpers/memberlist/changing-ingress.ts';
 import { agentsOf } from '../../helpers/node/agents.ts';
 import { historyOf } from '../../helpers/node/history-restarts.ts';
 import { type Pod, SidecarMesh } from '../../helpers/node/sidecar-mesh.ts';
-import { lastRelease } from '../../helpers/released/release.ts';
+import { lastRelease, programOf } from '../../helpers/released/release.ts';
 import { Balancer } from '../../helpers/transport/balancer.ts';
 
 /** On a busy machine an outage may last until the member publishes this cause, which rightly replaces any other. */
@@ -48,6 +49,18 @@ async function untilWithdrawn({ agent }: Pod): Promise<void> {
   await agent.waitFor(([eu]) => eu?.service?.status !== 'READY', HANG_MS, 'eu has withdrawn');
 }
 
+/** The commands of one build must show the outages that an agent of the other has. */
+async function expectReadable({ agent }: Pod, build: string): Promise<void> {
+  const program = await programOf(build);
+  const run = async (...args: readonly string[]) => runMuster([...args, '--http', `http://${agent.http}`], program);
+  expect(await run('describe', 'eu')).toMatchObject({
+    code: 0,
+    stderr: '',
+    stdout: expect.stringContaining('Failure ('),
+  });
+  expect(await run('events')).toMatchObject({ code: 0, stderr: '', stdout: expect.stringContaining('eu is out') });
+}
+
 test('a history goes to the last release and back, each time inside an outage', { tags: 'full' }, async (context) => {
   const mesh = new SidecarMesh(context);
   const folder = await agentsOf(context).directory();
@@ -77,7 +90,9 @@ test('a history goes to the last release and back, each time inside an outage', 
   await untilWithdrawn(us);
   const [first, second] = await outagesAt(us);
   const gaps = (await historyOf(us.agent, 'eu'))?.notObserved ?? [];
+  await expectReadable(us, lastRelease());
   const ofToday = await stop(us);
+  expect(ofToday).toHaveProperty('firstServers.periods.0.kind');
   expect(ofToday).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array) } });
   expect(ofToday.periods[0]).toMatchObject({ kind: 'failure', cause: first?.cause, vagueness: 1 });
   expect(gaps.map(({ cause }) => cause)).toContain('no record was saved after an agent here was shut down');
@@ -91,6 +106,8 @@ test('a history goes to the last release and back, each time inside an outage', 
     ended(second),
     { kind: 'failure' },
   ]);
+  await expectReadable(us, 'today');
+  const ofRelease = Date.now();
   expect(await stop(us)).toMatchObject({ isFinal: true, watch: { urls: expect.any(Array) } });
 
   us = await mesh.start('us', { more });
@@ -98,6 +115,9 @@ test('a history goes to the last release and back, each time inside an outage', 
   const history = await historyOf(us.agent, 'eu');
   expect(history?.outages, JSON.stringify(history)).toMatchObject([first, inRelease[1], ended(inRelease[2])]);
   expect(history?.notObserved[0]).toMatchObject({ start: gaps[0]?.start });
+  // The release has dropped the first servers, so they begin anew, and claim nothing of its time.
+  const { firstServers } = OUTAGES.parse(await (await us.agent.get(OUTAGES_PATH)).json());
+  expect(Date.parse(firstServers?.since ?? '')).toBeGreaterThan(ofRelease);
   expect(await stop(us)).toHaveProperty('watch');
 });
 

@@ -1,9 +1,8 @@
 import { millis, type NodeId, nodeId, unixMillis } from '../../../src/base/brands.ts';
 import type { NodeMetadata, UrlHint } from '../../../src/base/metadata.ts';
 import type { NodeStatus } from '../../../src/gossip/contract/view.ts';
-import type { OutageEntry } from '../../../src/memberlist/events/journal.ts';
+import type { FirstServerChange, OutageEntry } from '../../../src/memberlist/events/journal.ts';
 import { FirstServerRecorder } from '../../../src/memberlist/first-server/recorder.ts';
-import type { FirstServerReport } from '../../../src/memberlist/first-server/reports.ts';
 import { JudgedMemberlist } from '../../../src/memberlist/judged-list.ts';
 import { OutageRecorder } from '../../../src/memberlist/outages/outage-recorder.ts';
 import { OutageHistory } from '../../../src/memberlist/outages/outages.ts';
@@ -73,7 +72,7 @@ export class Rig {
   readonly list: JudgedMemberlist;
   readonly history = new OutageHistory(1_000);
   readonly reports: OutageEntry[] = [];
-  readonly firstServerReports: FirstServerReport[] = [];
+  readonly firstServerReports: FirstServerChange[] = [];
   /** The requests that the agent has sent, with their times in seconds. */
   readonly requests: { readonly name: string; readonly at: number; readonly avoidsCache: boolean }[] = [];
   /** The requests that have no reply yet. */

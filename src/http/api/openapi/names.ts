@@ -75,6 +75,8 @@ export const PARTS: Readonly<Record<string, string>> = {
   'Readiness.duplicateIds': 'DuplicateId',
   'MembershipEvent.changes': 'FieldChange',
   'OutageHistory.members': 'MemberOutages',
+  'OutageHistory.firstServers': 'FirstServers',
+  'FirstServers.periods': 'FirstServerPeriod',
   'MemberOutages.outages': 'OutagePeriod',
   'MemberOutages.notObserved': 'OutagePeriod',
   'ArgoResponseOutput.parameters': 'ArgoCluster',

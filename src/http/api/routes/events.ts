@@ -43,6 +43,7 @@ const EVENTS_SCHEMA: FastifySchema = {
     'For a member, `kind` is `joined`, `suspected`, `died`, `left`, `returned`, `changed`, `removed` or, after a ' +
     'restart, `renewed`. `outageBegan` and `outageEnded` mark an outage, and `unreachable` and `unreachableEnded` a ' +
     'member that calls but cannot be reached. `isolated` and `reconnected` describe the agent itself. ' +
+    '`firstServer` says which server clients get first by the default order, and why. ' +
     'The start, each new reason and the end of a maintenance, signed or not, are changes of `serviceMaintenance`.',
   tags: ['members'],
   response: {

@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
+import { firstServersJson } from '../../../memberlist/json/first-server-text.ts';
 import { outagesJson } from '../../../memberlist/json/outage-text.ts';
 import { OUTAGES_PATH } from '../../../memberlist/json/paths.ts';
 import { OUTAGES } from '../../../memberlist/json/response-shapes.ts';
@@ -8,7 +9,7 @@ import { refuseNearMisses } from '../near-misses.ts';
 import { jsonResponse, type RouteContext, sendShared } from '../shared-responses.ts';
 
 const SCHEMA: FastifySchema = {
-  summary: 'Lists the outages that this agent has observed in the last seven days',
+  summary: 'Lists the outages and the first servers that this agent has observed in the last seven days',
   tags: ['members'],
   querystring: { type: 'object', properties: { id: { type: 'string', description: 'Only the member with this id.' } } },
   response: { 200: OUTAGES },
@@ -19,7 +20,7 @@ export function registerOutages(app: FastifyInstance, { port, now, responses }: 
     refuseNearMisses(request.query, ['id']);
     const ids = idsOf(request.query);
     const response = responses.get(request, `outages ${JSON.stringify(ids)}`, () => {
-      const { since = now(), until = now(), members = [] } = port.outages?.() ?? {};
+      const { since = now(), until = now(), members = [], firstServers } = port.outages?.() ?? {};
       const wanted = [...members].filter(([id]) => ids.length === 0 || ids.includes(id));
       return jsonResponse({
         observer: port.nodeId,
@@ -27,6 +28,7 @@ export function registerOutages(app: FastifyInstance, { port, now, responses }: 
         members: wanted
           .map(([id, timeline]) => outagesJson(id, timeline, until))
           .toSorted((a, b) => textOrder(a.id, b.id)),
+        firstServers: firstServers && firstServersJson(firstServers, until),
       });
     });
     return sendShared(request, reply.header('cache-control', 'no-store'), response);

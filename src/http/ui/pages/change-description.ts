@@ -11,12 +11,12 @@ import { shownTime, withUnits } from './time.ts';
  */
 export function changeLines(port: MembershipPort, now: UnixMillis) {
   const lines = narrate(withoutRelearning(port.history())).map(({ event, at, description }) => {
-    const { seq, id, kind, seconds } = event;
+    const { seq, id, previous, kind, seconds } = event;
     const { text, cause, details } = description;
     // A description has one icon for all that is red. The table keeps that icon for a member whose agent is dead.
     const icon = description.icon === 'dead' && kind !== 'died' ? 'degraded' : description.icon;
     const when = shownTime(unixMillis(at), now);
-    const line = { seq, id, href: memberHref(id), icon, text: ` ${text}`, cause, details, when };
+    const line = { seq, id, previous, href: memberHref(id), icon, text: ` ${text}`, cause, details, when };
     if (text === 'changed' && details.length > 0)
       return Object.assign(line, { text: `: ${details[0]}`, details: details.slice(1) });
     if (seconds === undefined) return line;

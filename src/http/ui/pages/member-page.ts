@@ -15,6 +15,7 @@ import { shownAnnotations } from './annotations.ts';
 import { changeLines } from './change-description.ts';
 import { type CommandServer, commandsFor } from './commands.ts';
 import { certificateFact, pathFact, policyFact, serviceFact, signInFact } from './facts.ts';
+import { behindText, firstServerTable } from './first-servers.ts';
 import { frame, memberHref, plainName } from './frame.ts';
 import { causesOf, shownState, stateLength } from './member-state.ts';
 import { authUrlOf, endpoint, labelChips, ownPageOf, relayLinks } from './member-table.ts';
@@ -86,7 +87,7 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       policy: policyFact(member),
       policyKeys: member.state.policy?.keys.join(', '),
       apiServer: { ...member.apiServer, since: timeOf(member.apiServer.since, now) },
-      service: serviceFacts(member, members, now),
+      service: serviceFacts(member, members, port, now),
       // A URL that never worked does not always cause a warning. If it does, `problems` already says so.
       hasUrlNeverWorked: member.service?.neverWorked !== true && port.neverWorked?.().includes(member.id) === true,
       hasAuthority: member.state.certificateAuthority !== undefined,
@@ -101,7 +102,8 @@ export function memberPage(port: MembershipPort, member: JudgedMember, surroundi
       metadataBytes: member.metadataBytes ?? 0,
     },
     past: past && outageStrips(past, 168),
-    changes: changeLines(port, now).filter(({ id }) => id === member.id),
+    firstServers: member.service === undefined ? undefined : firstServerTable(past),
+    changes: changeLines(port, now).filter(({ id, previous }) => id === member.id || previous === member.id),
     commands: commandsFor(member, server, login, isPublic),
     hasPlainName: PLAIN_NAME.test(member.id),
   };
@@ -120,14 +122,14 @@ function loginUrlOf(member: JudgedMember, members: readonly JudgedMember[], isFo
 }
 
 /** Undefined if the member has no service. */
-function serviceFacts(member: JudgedMember, members: readonly JudgedMember[], now: UnixMillis) {
+function serviceFacts(member: JudgedMember, members: readonly JudgedMember[], port: MembershipPort, now: UnixMillis) {
   if (member.service === undefined) return undefined;
   const { url } = member.service;
   // Show `since` only for a working service, because it dates the member's own check, which may still say READY. The
   // start of a failure is shown at the top of the page.
   const since =
     member.service.status === 'READY' && member.listing !== 'last' ? timeOf(member.service.since, now) : undefined;
-  const forClients = isListed(member.listing) ? undefined : outOfUseText(member, members);
+  const forClients = isListed(member.listing) ? behindText(member, port, now) : outOfUseText(member, members);
   const status = { ...serviceFact(member), note: messageBeyondCause(member.service) };
   return { status, since, forClients, url, isLinked: url !== undefined && isWebUrl(url) };
 }

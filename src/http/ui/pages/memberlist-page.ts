@@ -6,6 +6,7 @@ import { Relays } from '../../../memberlist/verdict/relays.ts';
 import { isUnfiltered } from '../../api/member-query.ts';
 import { changeLines } from './change-description.ts';
 import { activeFilters, finder, sortLink } from './filters.ts';
+import { firstServerTable } from './first-servers.ts';
 import { frame, ISOLATED } from './frame.ts';
 import { grid } from './grid.ts';
 import { groupKeys } from './groups.ts';
@@ -86,6 +87,7 @@ export function memberlistPage(
     },
     refreshSeconds: members.length <= MAX_OFTEN_REFRESHED ? 5 : 30,
     past: past && outageStrips(past, 48),
+    firstServers: firstServerTable(past),
     table: memberTable(members, shown, relays, query, now),
   };
 }

@@ -103,6 +103,34 @@ describe('people get a line for each category, and one when the trouble ends:', 
       ['us is in maintenance (new disks)', 'us is still in maintenance, and its agent has stopped'],
     ],
     [
+      'a restart during a maintenance, and a false suspicion',
+      [
+        ...STARTED,
+        event('left'),
+        { ...event('returned'), from: 'DEAD' },
+        SUSPECTED,
+        { ...event('returned'), from: 'SUSPECTED_DEAD' },
+      ],
+      [
+        'us is in maintenance (new disks)',
+        'us is still in maintenance, and its agent has stopped',
+        'us is still in maintenance, and its agent is back',
+      ],
+    ],
+    [
+      'changes of the first server',
+      [
+        { ...event('firstServer'), server: 'us', previous: 'eu', choice: 'fallback', cause: 'eu failed' },
+        { ...event('firstServer'), server: 'us', previous: 'us', choice: 'fallback', cause: 'eu was held back' },
+        { ...event('firstServer'), previous: 'us', choice: 'none', cause: 'us was stopped' },
+      ],
+      [
+        'us is now first for clients, instead of eu (eu failed)',
+        'us stays first for clients (eu was held back)',
+        'us is no longer first, and clients get no server (us was stopped)',
+      ],
+    ],
+    [
       'a stop during a failure, which is no recovery',
       [
         began('failure', '500'),

@@ -1,4 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
+import { behindText } from '../../../../src/http/ui/pages/first-servers.ts';
+import { outageLines, outagesJson } from '../../../../src/memberlist/json/outage-text.ts';
 import { causesOf, MAX_PERIODS } from '../../../../src/memberlist/outages/timeline.ts';
 import { decodeHistory, encodeHistory } from '../../../../src/state/history/stored-history.ts';
 import { NOON } from '../../http/members.ts';
@@ -61,13 +63,12 @@ describe('the history of first servers', () => {
     const outages = sites.history.read().members.get('eu')?.periods ?? [];
     expect(outages.map(({ start, end = 0 }) => Math.round((end - start) / 1_000))).toEqual([15, 15]);
     expect(sites.firstServerReports.slice(2)).toEqual([
-      { server: 'own', previous: 'eu', previousSeconds: expect.closeTo(10, 0), next: 'fallback', cause: failed },
-      { server: 'own', previous: 'own', next: 'fallback', cause: HELD },
+      { server: 'own', previous: 'eu', choice: 'fallback', cause: failed },
+      { server: 'own', previous: 'own', choice: 'fallback', cause: HELD },
       {
         server: 'eu',
         previous: 'own',
-        previousSeconds: expect.closeTo(75, -0.5),
-        next: 'preferred',
+        choice: 'preferred',
         cause: 'its hold ended',
       },
     ]);
@@ -198,5 +199,54 @@ describe('the history of first servers', () => {
     const orderOf = vi.spyOn(sites.list, 'orderOf');
     for (let step = 0; step < 100; step += 1) sites.list.update();
     expect(orderOf).not.toHaveBeenCalled();
+  });
+});
+
+function textAbout({ list: { port }, wall }: Rig, name: string): readonly string[] {
+  return port.members().flatMap((each) => (each.id === name && behindText(each, port, wall)) || []);
+}
+
+describe("a member's page", () => {
+  it('names whom clients get during a hold, and when that ends', () => {
+    const sites = pod();
+    sites.wait(100);
+    expect(textAbout(sites, 'eu')).toEqual([]);
+    fail(sites, 15, 10);
+    fail(sites, 15, 20);
+    expect(textAbout(sites, 'eu')).toEqual([
+      expect.stringMatching(/^From here, clients get own first\. If .* hold ends in 41 s, at 12:03:20 UTC\.$/),
+    ]);
+  });
+
+  it('names whom clients get while its server is listed last', () => {
+    const sites = pod();
+    sites.wait(10);
+    sites.urls['eu'] = 502;
+    sites.wait(60);
+    expect(textAbout(sites, 'eu')).toEqual(['From here, clients get own first.']);
+    sites.change('own', NOT_READY);
+    expect(textAbout(sites, 'eu')).toEqual([
+      'From here, clients get this server first, because there is no better one.',
+    ]);
+  });
+
+  it('has the present cause of a failure in the table, and programs still get the first as its cause', () => {
+    const sites = pod();
+    const outages = () => {
+      const { members, until } = sites.history.read();
+      return outagesJson('eu', members.get('eu') ?? { since: until, periods: [] }, until);
+    };
+    sites.wait(10);
+    sites.urls['eu'] = 502;
+    sites.wait(60);
+    sites.urls['eu'] = 504;
+    sites.wait(60);
+    const [first, latest] = ['its URL returned 502', 'its URL returned 504'];
+    expect(sites.serviceOf('eu')?.cause).toBe(latest);
+    expect(outages().outages).toMatchObject([{ cause: first, latestCause: latest }]);
+    expect(outageLines(outages())).toMatchObject([{ cause: `${latest} (earlier: ${first})` }]);
+    sites.urls['eu'] = 200;
+    sites.wait(60);
+    expect(outageLines(outages())).toMatchObject([{ cause: `${first} (later: ${latest})` }]);
   });
 });
