@@ -1,12 +1,5 @@
 import { readFileSync } from 'node:fs';
 
-/** A page for {@link codeBlocks} with the blocks of 0.13.0 that today's manual has replaced by `sites.yaml`. */
-export const OWN_FOLDER = '../test/cluster/lab/own-folder.md';
-
-/** Adapts a block of today's manual to a folder of `muster sidecar`, and to kubectl's current context. */
-export const inOwnFolder = (block: string): string =>
-  block.replaceAll('sites/prod-ap', 'apps/web/prod-ap').replaceAll(' --context prod-ap', '');
-
 type Language = 'sh' | 'yaml' | 'hcl' | 'promql';
 
 /** The code blocks in one language below a heading of a page in docs/, in their order. */
@@ -27,10 +20,6 @@ export function codeBlock(page: string, heading: string, language: Language, con
   }
   return block;
 }
-
-/** A file of examples/sidecar without the comment that introduces it, as a block for a folder of your own. */
-export const sidecarExample = (name: string): string =>
-  inOwnFolder(readFileSync(`examples/sidecar/${name}.yaml`, 'utf8').replace(/^(?:#.*\n)+\n/, ''));
 
 /** The shell blocks in the comments of an example, where they are indented by three spaces. */
 export function commandsInComments(file: string): readonly string[] {
