@@ -7,7 +7,7 @@ import type { Node } from './node.ts';
 import { editSettings, mergeInto } from './settings.ts';
 import type { Terminal } from './terminal.ts';
 
-export const SIDECAR_PAGE = 'install/sidecar.md';
+const SIDECAR_PAGE = 'install/sidecar.md';
 export const OPERATE_PAGE = 'operate/everyday.md';
 export const REFERENCE = 'install/sidecar-options.md';
 export const HELM_PAGE = 'install/helm-flux-argo.md';
