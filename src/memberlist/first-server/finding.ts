@@ -2,8 +2,7 @@
 import type { NodeId } from '../../base/brands.ts';
 import { preferText } from '../../base/preference.ts';
 import { visible } from '../../base/text.ts';
-import { UNCONFIRMED } from '../outages/causes.ts';
-import type { Condition } from '../outages/timeline.ts';
+import { type Condition, UNCONFIRMED } from '../outages/timeline.ts';
 import { PLACES } from '../services/place.ts';
 import type { Row } from '../services/row.ts';
 import { rankOf, type ServiceQuery, type UsableService } from '../services/usable-services.ts';

@@ -1,8 +1,7 @@
 /** Decides what the history records of a member, from its outage and from what this agent can observe of it. */
 import { hasCheckedService } from '../verdict/service.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
-import { UNCONFIRMED } from './causes.ts';
-import type { Condition } from './timeline.ts';
+import { type Condition, UNCONFIRMED } from './timeline.ts';
 
 export interface Account {
   /** Whether the service has ever worked or failed. A first start is no outage. */

@@ -3,7 +3,7 @@ import { BAD_CERTIFICATES, OVERDUE_CAUSE, readServiceCause, withoutAdvice } from
 import type { UrlReply } from '../../platform/net/url-probe.ts';
 import { isServing } from '../verdict/api-server.ts';
 import type { SourceMember } from '../verdict/source-member.ts';
-import type { Condition } from './timeline.ts';
+import { type Condition, UNCONFIRMED } from './timeline.ts';
 
 /** The {@link Condition.vagueness} of each source of a cause. Stored histories contain these numbers. */
 const VAGUENESS = {
@@ -16,8 +16,6 @@ const VAGUENESS = {
   observed: 1,
 };
 
-/** This is true of a member that has withdrawn its `READY`, has just started, or has returned with a question open. */
-export const UNCONFIRMED = 'its agent did not confirm that its server works';
 const PUBLIC_CHECK_FAILED = 'its public check failed';
 export const NEVER_WORKED = 'it has never worked from here';
 const AS_SUCCESSOR = `; ${NEVER_WORKED}, and that counts because it has replaced a URL that worked, so correct serviceUrl or, if it works for clients, start and end a maintenance`;
