@@ -15,7 +15,7 @@ const FIRST_QUESTION_CYCLES = 5;
  */
 const SECOND_QUESTION_CYCLES = 3.5;
 
-/** `readySince` is from the member's last record. A `READY` with another `since` is the result of a later check. */
+/** `readySince` is from the member's last `READY` before its absence. A `READY` with another `since` is the result of a later check. */
 export type Presence =
   /** `starting` is this agent's own member until its first `READY`. */
   | { readonly state: 'present' | 'starting' }
@@ -27,22 +27,27 @@ type Return = 'back' | 'asking' | 'answered';
 
 const PRESENT: Presence = { state: 'present' };
 
+interface Seen {
+  readonly presence: Presence;
+  readonly record: SourceMember;
+  readonly lastReadySince?: number | undefined;
+}
+
 export function presenceAfter(
-  before: Presence,
-  member: SourceMember,
+  { presence: before, record: member, lastReadySince }: Seen,
   viewpoint: Viewpoint,
   cycleMs: number,
   now: number,
 ): Presence {
-  const { state, gossipedState = state, unconfirmed, isLocal, isQuestioned = false, decoded } = member;
-  const readySince = decoded.service?.status === 'READY' ? decoded.service.since : undefined;
+  const { state, gossipedState = state, unconfirmed, isLocal, isQuestioned = false } = member;
+  const readySince = readySinceOf(member);
   const returned = isQuestioned ? 'asking' : 'back';
   if (state === 'DEAD' || unconfirmed === true) {
     const known = before.state === 'absent' ? before : undefined;
     // If it was this agent that was cut off, the member's questions are those of any other day.
     const wasCutOff = !isLocal && gossipedState !== 'DEAD' && (viewpoint.hasLostSeveral || known?.next === 'present');
     const next = wasCutOff && !isQuestioned ? 'present' : returned;
-    return { state: 'absent', readySince: readySince ?? known?.readySince, next };
+    return { state: 'absent', readySince: lastReadySince, next };
   }
   // For a pod that relies on its siblings, a question means that none of them has confirmed the `READY`.
   if (before.state === 'starting' && readySince !== undefined)
@@ -58,6 +63,10 @@ export function presenceAfter(
   const isStillOpen = stage === 'asking' && isQuestioned;
   if (!isStillOpen && now >= trustedAt(backAt, cycleMs)) return PRESENT;
   return become(isQuestioned ? 'asking' : 'answered');
+}
+
+export function readySinceOf({ decoded: { service } }: SourceMember): number | undefined {
+  return service?.status === 'READY' ? service.since : undefined;
 }
 
 /** From when an answer counts. That must be before the pod asks again, or that question would seem to be its first. */

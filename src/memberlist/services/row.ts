@@ -5,7 +5,7 @@ import type { SourceMember } from '../verdict/source-member.ts';
 import { type Contact, isKept, isUnreachable } from './contact.ts';
 import { type Hold, released, STARTING } from './hold.ts';
 import type { Place } from './place.ts';
-import { mayBeOutdated, type Presence } from './presence.ts';
+import { mayBeOutdated, type Presence, readySinceOf } from './presence.ts';
 import type { Doubt } from './urls/findings.ts';
 import type { UrlKnowledge } from './urls/knowledge.ts';
 import type { UrlOwner } from './urls/owner.ts';
@@ -27,6 +27,8 @@ export interface Row extends Account {
   readonly signedMaintenance?: string | undefined;
   /** The message with which a single agent doubts its `READY`, or did until its latest record withdrew both. */
   readonly warning?: string | undefined;
+  /** The `since` of its last `READY`, even if that was withdrawn. A new pod can inherit it from a stored state. */
+  readonly lastReadySince?: number | undefined;
   readonly presence: Presence;
   readonly contact: Contact;
   readonly blame: Blame;
@@ -46,7 +48,9 @@ export function withRecord(before: Row | undefined, record: SourceMember): Row {
   const presence = { state: record.isLocal ? 'starting' : 'present' } as const;
   const { decoded } = record.decoded.service === undefined && before !== undefined ? before.record : record;
   const warning = hasServiceDoubt(decoded) ? decoded.service?.message : undefined;
-  return { presence, contact: 'inTouch', blame: 'member', hold: STARTING, place: 'out', ...before, record, warning };
+  const lastReadySince = readySinceOf(record) ?? before?.lastReadySince;
+  const first = { presence, contact: 'inTouch', blame: 'member', hold: STARTING, place: 'out' } as const;
+  return { ...first, ...before, record, warning, lastReadySince };
 }
 
 /** Whether only a new record, a reply or a change of the viewpoint can change a row. */

@@ -144,7 +144,7 @@ function withoutHold(row: Row, { viewpoint, prober }: ReaderState, now: number):
 /** An absence depends on how many members are lost, which is known only after all rows have advanced. */
 function withAbsence(row: Row, { viewpoint, config }: ReaderState, now: number): Row {
   if (row.presence.state !== 'absent') return row;
-  return { ...row, presence: presenceAfter(row.presence, row.record, viewpoint, config.cycleMs, now) };
+  return { ...row, presence: presenceAfter(row, viewpoint, config.cycleMs, now) };
 }
 
 function advanced(before: Row, state: ReaderState, now: number): Row {
@@ -155,7 +155,7 @@ function advanced(before: Row, state: ReaderState, now: number): Row {
     ...before,
     ...(past.has(record.id) && { hasStarted: true, cause: before.cause ?? past.get(record.id) }),
     signedMaintenance: maintenances.get(record.id),
-    presence: presenceAfter(before.presence, record, viewpoint, config.cycleMs, now),
+    presence: presenceAfter(before, viewpoint, config.cycleMs, now),
     contact: contactAfter(before.contact, record, records, viewpoint, now),
   };
   past.delete(record.id);
