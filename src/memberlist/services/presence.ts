@@ -15,7 +15,7 @@ const FIRST_QUESTION_CYCLES = 5;
  */
 const SECOND_QUESTION_CYCLES = 3.5;
 
-/** `readySince` is from the member's last `READY` before its absence. A `READY` with another `since` is the result of a later check. */
+/** `readySince` is from the last `READY` before the absence. One with another `since` comes from a later check. */
 export type Presence =
   /** `starting` is this agent's own member until its first `READY`. */
   | { readonly state: 'present' | 'starting' }

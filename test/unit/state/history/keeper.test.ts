@@ -121,7 +121,9 @@ describe('the keeper of the history', () => {
     const young = start();
     await pass(4, { kind: 'failure', cause: 'its server failed the health check', vagueness: 1 });
     await pass(10);
-    expect(young.lines()).toEqual(['Failure (59s): its server returned 503']);
+    expect(young.lines()).toEqual([
+      'Failure (59s): its server returned 503 (later: its server failed the health check)',
+    ]);
   });
 
   it('marks the time without a pod as not observed', async () => {
