@@ -12,8 +12,9 @@ import { hasCheckedService } from '../verdict/service.ts';
 
 /** The most members whose trouble one cause names, and the most characters for each. A cause has at most 1,024. */
 const MAX_NAMED = 3;
-const MAX_TROUBLE_LENGTH = 320;
+const MAX_TROUBLE_LENGTH = 300;
 
+const NEVER_WORKED = "the fallback's own URL had never worked from here";
 const NO_LIST: Condition = { kind: 'unobserved', cause: 'this agent gave clients no list' };
 
 /** The list of a client that states no selector and no order. */
@@ -76,16 +77,18 @@ export function findFirstServer(
 
   if (server !== undefined && ahead.length === 0) {
     const change = before && changeSince(before, server, order, candidates);
-    const cause = change ?? (order === '' ? 'no order was set' : `the order was ${order}`);
+    const cause = change ?? (order === '' ? 'no order was set' : `it was first by the order ${order}`);
     const condition = { kind: 'preferred', server, cause: clipped(cause), vagueness: change ? 0 : 1 } as const;
     return { condition, order, candidates, favourite: { id: server } };
   }
   const texts = troubles.map(({ id, state, detail }) => clipped(`${id} ${state}${detail ? `: ${detail}` : ''}`));
+  // Otherwise the time of a mistyped standby would later read as a successful failover.
+  const caveats = first?.marks?.neverWorked === true ? [NEVER_WORKED] : [];
   const condition = {
     kind: server === undefined ? 'none' : works ? 'fallback' : 'failing',
     server,
-    cause: [...texts, ...(ahead.length > MAX_NAMED ? ['others were out too'] : [])].join('; '),
-    reason: troubles.map(({ id, state }) => clipped(`${id} ${state}`)).join(),
+    cause: [...texts, ...(ahead.length > MAX_NAMED ? ['others were out too'] : []), ...caveats].join('; '),
+    reason: [...troubles.map(({ id, state }) => clipped(`${id} ${state}`)), ...caveats].join(),
     vagueness: troubles.some(({ isVague }) => isVague) && troubles.length === 1 ? 1 : 0,
   } as const;
   const [favourite] = troubles;

@@ -47,6 +47,19 @@ function maintain(sites: Rig, outSeconds: number, backSeconds: number): void {
 }
 
 describe('the history of first servers', () => {
+  it('says that the URL of a fallback had never worked, also after it has begun to', () => {
+    const sites = pod();
+    sites.urls['own'] = 503;
+    sites.wait(20);
+    sites.change('eu', NOT_READY);
+    sites.wait(10);
+    sites.urls['own'] = 200;
+    sites.wait(20);
+    expect(story(sites).at(-1)).toMatch(
+      /^20 fallback own: eu failed.*URL had never worked from here \| eu failed[^;]*$/,
+    );
+  });
+
   it('has a failure and the hold after it as one period, which is no outage', () => {
     const sites = pod();
     sites.wait(100);
@@ -54,7 +67,7 @@ describe('the history of first servers', () => {
     fail(sites, 15, 70);
     const failed = `eu failed: ${sites.history.read().members.get('eu')?.periods[0]?.cause}`;
     expect(story(sites)).toEqual([
-      '0 preferred eu: the order was role=primary',
+      '0 preferred eu: it was first by the order role=primary',
       `100 fallback own: ${failed}`,
       '115 preferred eu: it worked again',
       `125 fallback own: ${failed} | ${HELD}`,
