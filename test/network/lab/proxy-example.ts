@@ -42,11 +42,11 @@ function renderedSettings(): NodeJS.Dict<string> {
   return parseEnv(configMapGenerator[0].literals.join('\n').replace('muster-readers', '127.0.0.1'));
 }
 
-let settings: NodeJS.Dict<string> | undefined;
+// Rendering blocks this process, so it must be over before a test runs its servers and load balancers here.
+const SETTINGS = renderedSettings();
 
 /** The containers of examples/failover, each with its own variables and the settings of the guide. */
 export function failoverContainers() {
-  settings ??= renderedSettings();
   const example = resolve('examples/failover');
   const manifest = readFileSync(join(example, 'proxy.yaml'), 'utf8').replaceAll('/etc/failover', example);
   const deployment = parseAllDocuments(manifest)[0]?.toJS() as {
@@ -56,6 +56,6 @@ export function failoverContainers() {
     image,
     command,
     readyPath: readinessProbe?.httpGet.path,
-    variables: { ...settings, ...Object.fromEntries(env.map(({ name, value }) => [name, value])) },
+    variables: { ...SETTINGS, ...Object.fromEntries(env.map(({ name, value }) => [name, value])) },
   }));
 }
