@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { onTestFailed, onTestFinished } from 'vitest';
-import { pathWithHaproxy } from '../../network/lab/proxy-example.ts';
+import { pathWithHaproxy } from '../../network/lab/haproxy-versions.ts';
 import { eventually } from '../general/eventually.ts';
 import { HANG_MS } from '../general/patience.ts';
 import { closedAddress } from '../general/ports.ts';

@@ -12,9 +12,10 @@ import { START_MS } from '../../helpers/general/patience.ts';
 import { procedure } from '../../helpers/general/procedure.ts';
 import { makeCertificate } from '../../helpers/platform/certificates.ts';
 import { DnsServer } from '../lab/dns.ts';
+import { haproxyVersions, pathWithHaproxy } from '../lab/haproxy-versions.ts';
 import { Lab } from '../lab/lab.ts';
 import type { Host } from '../lab/network.ts';
-import { failoverContainers, haproxyVersions, pathWithHaproxy } from '../lab/proxy-example.ts';
+import { failoverContainers } from '../lab/proxy-example.ts';
 import { CLIENT, SharedIssuer } from '../lab/shared-issuer.ts';
 import { Visitor } from '../lab/visitor.ts';
 

@@ -1,5 +1,5 @@
 // @module-tag external
-import { haproxyVersions } from '../lab/proxy-example.ts';
+import { haproxyVersions } from '../lab/haproxy-versions.ts';
 import { testProxyExamples } from './proxy-examples.ts';
 
 testProxyExamples({

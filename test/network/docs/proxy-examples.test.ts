@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { failoverContainers, haproxyVersions } from '../lab/proxy-example.ts';
+import { haproxyVersions } from '../lab/haproxy-versions.ts';
+import { failoverContainers } from '../lab/proxy-example.ts';
 import { testProxyExamples } from './proxy-examples.ts';
 
 const failover = haproxyVersions('docs/use/failover-proxy.md').slice(-1);

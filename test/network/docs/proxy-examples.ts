@@ -15,8 +15,9 @@ import { responseOf } from '../../helpers/general/http-messages.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
 import { makeCa, makeCertificate } from '../../helpers/platform/certificates.ts';
 import { DnsServer } from '../lab/dns.ts';
+import { pathWithHaproxy } from '../lab/haproxy-versions.ts';
 import { Network } from '../lab/network.ts';
-import { failoverContainers, pathWithHaproxy } from '../lab/proxy-example.ts';
+import { failoverContainers } from '../lab/proxy-example.ts';
 
 // Both examples with haproxy get their lists from the test here. failover.test.ts has real agents.
 

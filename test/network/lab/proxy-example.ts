@@ -1,8 +1,8 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseEnv, promisify } from 'node:util';
+import { parseEnv } from 'node:util';
 import { parse, parseAllDocuments } from 'yaml';
 import { GuideFolder, pathWithKubectl } from '../../helpers/docs/guide-folder.ts';
 
@@ -11,21 +11,6 @@ interface Container {
   readonly command: readonly string[];
   readonly env?: readonly { readonly name: string; readonly value: string }[];
   readonly readinessProbe?: { readonly httpGet: { readonly path: string } };
-}
-
-/** The versions of haproxy with which a page says that its example is tested. */
-export function haproxyVersions(page: string): readonly string[] {
-  const versions =
-    /(?:tested|works) with haproxy ([\d., ]+and [\d.]+)/.exec(readFileSync(page, 'utf8'))?.[1]?.match(/\d+\.\d+/g) ??
-    [];
-  if (versions.length === 0) throw new Error(`${page} names no version of haproxy`);
-  return versions;
-}
-
-/** Installs a version of haproxy. @returns a PATH on which it comes first */
-export async function pathWithHaproxy(version: string): Promise<string> {
-  const { stdout } = await promisify(execFile)('scripts/install/haproxy.sh', [version]);
-  return `${stdout.trim()}:${process.env['PATH']}`;
 }
 
 /** The variables that `muster render` gives the proxy of the guide, for an agent on the same host. */

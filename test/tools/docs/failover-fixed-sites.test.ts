@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import { startFailoverProxy } from '../../helpers/docs/failover-proxy.ts';
 import { HANG_MS } from '../../helpers/general/patience.ts';
-import { haproxyVersions } from '../../network/lab/proxy-example.ts';
+import { haproxyVersions } from '../../network/lab/haproxy-versions.ts';
 
 describe.each(haproxyVersions('docs/use/failover-proxy.md'))('examples/failover with haproxy %s', (version) => {
   test.each(['FIRST', 'SECOND'] as const)('%s_SITE gets requests on its own port, which Host names', async (place) => {

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { type FailoverProxy, startFailoverProxy } from '../../helpers/docs/failover-proxy.ts';
 import { untilStill } from '../../helpers/general/eventually.ts';
 import { START_MS } from '../../helpers/general/patience.ts';
-import { haproxyVersions } from '../../network/lab/proxy-example.ts';
+import { haproxyVersions } from '../../network/lab/haproxy-versions.ts';
 
 // These are the limits of examples/failover/haproxy.cfg.
 const KEPT_OPEN = 2_500;
