@@ -52,6 +52,10 @@ export const EXCUSES = {
     page: 'docs/limits.md',
     says: 'A URL that has replaced another is judged in the same way after a maintenance, and by a new pod whose cluster has not stored its fault yet.',
   },
+  forgottenFault: {
+    page: 'docs/limits.md',
+    says: 'A URL that has never worked can lead for some seconds after a maintenance, until the agent has found its fault again.',
+  },
   noneWorked: {
     page: 'docs/limits.md',
     says: 'Until any URL has worked, not even those replies count',

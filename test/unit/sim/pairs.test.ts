@@ -123,6 +123,7 @@ describe('pairs of events', () => {
 
   it.each([
     ['heldAfterTwoCauses', '2x2p:sluggish@eu/near/root404@all', 1],
+    ['forgottenFault', '3x1us:badGateway@eu/inside/maintZero@eu', 7],
     ['heldAfterHiddenFault', '2x2:routeGone@eu/inside/routeGone@us', 2],
     ['silenceAfterRefusal', '2x2:gatedGateway@eu/inside/silent@eu', 2],
   ])('the excuse %s is needed in %s with the seed %i', (excuse, name, seed) => {
