@@ -96,6 +96,10 @@ export const EXCUSES = {
     page: 'docs/limits.md',
     says: 'The same happens if a fault is hidden for a while, as when all other sites begin to return the 404 of a broken ingress too.',
   },
+  heldAfterLimit: {
+    page: 'docs/limits.md',
+    says: "It also happens if a rate limit rejects the agents' requests with 503 while contact with the site's agent is lost.",
+  },
   heldForCopy: {
     page: 'docs/limits.md',
     says: 'A server can also be held back for the failures of a restored copy that has taken its place in the list.',
