@@ -82,7 +82,9 @@ export const accuracy: CheckerFactory = (world) => {
     if (observer.life?.deliveries.of(owner.id)?.address !== owner.advertised) return false;
     const isGood = (one: Host, other: Host): boolean => one === other || world.now - links.since(one, other) >= window;
     const ownEntries = entries(owner, links);
-    const isConnected = entries(observer, links).some((one) => ownEntries.some((other) => isGood(one, other)));
+    const isConnected = entries(observer, links).some((one) =>
+      ownEntries.some((other) => isGood(one, other) && haveMet(one, other)),
+    );
     return isConnected && isGood(observer, owner);
   };
 
@@ -172,6 +174,12 @@ class Reasons {
       if (isCompromised || parted || (this.given(suspected) && isKept(suspected))) this.#lastGiven.set(suspected, now);
     }
   }
+}
+
+/** Whether either host has heard of the other. A good link is of no use between two halves that never were one mesh. */
+function haveMet(one: Host, other: Host): boolean {
+  const knows = ({ life }: Host, { id }: Host): boolean => life?.deliveries.of(id) !== undefined;
+  return one === other || knows(one, other) || knows(other, one);
 }
 
 /** Whether the node runs, is not leaving, and is reachable at its advertised address. */
