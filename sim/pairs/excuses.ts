@@ -56,6 +56,10 @@ export const EXCUSES = {
     page: 'docs/limits.md',
     says: 'A URL that has never worked can lead for some seconds after a maintenance, until the agent has found its fault again.',
   },
+  firstRedirect: {
+    page: 'docs/limits.md',
+    says: 'A mistyped URL counts as working once it redirects, even to the status page of a lost site.',
+  },
   noneWorked: {
     page: 'docs/limits.md',
     says: 'Until any URL has worked, not even those replies count',

@@ -52,7 +52,11 @@ function aftermathOf(truth: Truth, pod: PodRecording, site: string, at: number):
 function excuseOf(truth: Truth, reader: string, { id, start }: Claim, window: Window): Excuse | undefined {
   const seeming = seemingFaultOf(truth, reader, id, window);
   if (seeming !== undefined) return seeming;
-  if (id === reader) return truth.ever(window, (at) => hearsNothing(truth, reader, at)) ? 'allSilent' : undefined;
+  if (id === reader) {
+    if (truth.ever(window, (at) => hearsNothing(truth, reader, at))) return 'allSilent';
+    const isLossyAlone = (at: number): boolean => truth.is(reader, at, 'lossy') && truth.is(reader, at, 'gossipCut');
+    return truth.ever(window, isLossyAlone) ? 'lossyLink' : undefined;
+  }
   const before: Window = [start - SETTLE_SECONDS, start];
   if (truth.was(reader, window, 'uplink')) {
     const witnesses = truth.othersOf(reader).filter((site) => site !== id);

@@ -126,6 +126,7 @@ describe('pairs of events', () => {
     ['forgottenFault', '3x1us:badGateway@eu/inside/maintZero@eu', 7],
     ['heldAfterHiddenFault', '2x2:routeGone@eu/inside/routeGone@us', 2],
     ['heldAfterLimit', '2x2:gossipCut@eu/inside/limitedGateway@eu', 7],
+    ['firstRedirect', '3x2:wildcardTypo@eu/inside/lostRedirect@eu', 7],
     ['silenceAfterRefusal', '2x2:gatedGateway@eu/inside/silent@eu', 2],
   ])('the excuse %s is needed in %s with the seed %i', (excuse, name, seed) => {
     const excuses = violationsOf(play(name, seed)).map((violation) => violation.excuse);
