@@ -178,8 +178,11 @@ class Reasons {
 
 /** Whether either host has heard of the other. A good link is of no use between two halves that never were one mesh. */
 function haveMet(one: Host, other: Host): boolean {
-  const knows = ({ life }: Host, { id }: Host): boolean => life?.deliveries.of(id) !== undefined;
   return one === other || knows(one, other) || knows(other, one);
+}
+
+function knows({ life }: Host, { id }: Host): boolean {
+  return life?.deliveries.of(id) !== undefined;
 }
 
 /** Whether the node runs, is not leaving, and is reachable at its advertised address. */
